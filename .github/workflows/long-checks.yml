@@ -40,7 +40,7 @@ jobs:
         with:
           name: failures-${{ matrix.job }}-${{ matrix.toolchain }}
           path: |
-            crates/trials/found.txt
+            crates/dev/test_support/found.txt
             target/platforms/pictures
             target/xtask/*.json
             web/e2e/test-results

@@ -44,7 +44,7 @@ jobs:
         with:
           name: failures-${{ matrix.job }}
           path: |
-            crates/trials/found.txt
+            crates/dev/test_support/found.txt
             target/xtask/*.json
             web/e2e/test-results
           if-no-files-found: ignore
@@ -79,7 +79,7 @@ jobs:
           ARCHIVE: ${{ matrix.trunk }}
         run: |
           rustup target add wasm32-unknown-unknown
-          curl --fail --location --retry 3 --remote-name "https://github.com/trunk-rs/trunk/releases/download/v0.21.14/$ARCHIVE"
+          curl --fail --location --retry 3 --remote-name "https://github.com/trunk-rs/trunk/releases/download/v0.22.1/$ARCHIVE"
           mkdir tools
           if [ "$RUNNER_OS" = Windows ]; then
             7z x -otools "$ARCHIVE"

@@ -33,7 +33,7 @@ runs:
           target/*
           !target/platforms
           !target/xtask
-        key: ${{ inputs.job }}-${{ steps.rust.outputs.version }}-${{ hashFiles('Cargo.lock', 'Cargo.toml', 'web/package-lock.json', 'crates/conformance/requirements.txt', 'crates/xtask/src/tools.rs') }}
+        key: ${{ inputs.job }}-${{ steps.rust.outputs.version }}-${{ hashFiles('Cargo.lock', 'Cargo.toml', 'web/package-lock.json', 'crates/dev/conformance/requirements.txt', 'crates/dev/xtask/src/tools.rs') }}
         restore-keys: ${{ inputs.job }}-${{ steps.rust.outputs.version }}-
     # `cargo xtask` installs them only together with Chromium, which the runner already has.
     - name: Install the fonts that some tests measure texts with

@@ -3,9 +3,10 @@
 use std::collections::VecDeque;
 use std::fmt::Write as _;
 
+use narration::log_words;
 use replication::promise::{DETAILS_MAX, Promise, Violation};
 use replication::run::Run;
-use scene::{SceneIndex, log_words};
+use scene::SceneIndex;
 
 /// How many lines a log has at most.
 pub const LINES: usize = 20_000;
@@ -37,7 +38,7 @@ pub fn log(run: &dyn Run) -> TextLog {
         let words = text::escape::line(words);
         writeln!(text, "{ms:>7}.{us:03} ms  {words}").expect("a text takes all that is written");
     };
-    let mut said = VecDeque::from(scene::told_steps(run, &index));
+    let mut said = VecDeque::from(narration::timed_step_lines(run, &index));
     for record in run.records() {
         while let Some((at, say)) = said.pop_front_if(|(at, _)| *at < record.at) {
             tell(at.0, &format!("“{say}”"));

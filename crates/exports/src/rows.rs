@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use narration::event_words;
 use replication::primitives::ids::{
     Change, Held, ItemSet, NodeId, OpId, PartitionId, Place, Places, Position, Value, Version,
     WriteId,
@@ -10,7 +11,7 @@ use replication::promise::explain::words::call;
 use replication::run::Run;
 use replication::scenario::{Names, Scenario};
 use replication::trace::{Action, Carries, Kept, Kind, Outcome, Record, Seq};
-use scene::{SceneIndex, event_words};
+use scene::SceneIndex;
 use serde_json::Value as Json;
 
 use crate::kinds::name;
@@ -587,9 +588,10 @@ impl RowBuilder<'_> {
     }
 
     fn partition(&self, partition: PartitionId) -> Json {
-        match self.has_partitions {
-            true => (partition.0 + 1).into(),
-            false => Json::Null,
+        if self.has_partitions {
+            (partition.0 + 1).into()
+        } else {
+            Json::Null
         }
     }
 

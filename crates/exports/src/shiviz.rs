@@ -6,7 +6,7 @@
 use replication::primitives::ids::Place;
 use replication::run::Run;
 use replication::scenario::Names;
-use scene::query::requests::clocks::Clocks;
+use run_index::Clocks;
 use serde_json::json;
 
 use crate::row::Row;
@@ -67,8 +67,9 @@ fn event(row: &Row) -> String {
         })
         .collect();
     let kind = row.kind.as_str().unwrap_or_default();
-    match told.is_empty() {
-        true => kind.to_owned(),
-        false => format!("{kind}: {}", told.join(", ")),
+    if told.is_empty() {
+        kind.to_owned()
+    } else {
+        format!("{kind}: {}", told.join(", "))
     }
 }

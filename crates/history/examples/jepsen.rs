@@ -5,7 +5,7 @@
 
 use std::env;
 
-use trials::Random;
+use test_support::Random;
 
 fn main() -> Result<(), &'static str> {
     let given: Vec<String> = env::args().skip(1).collect();

@@ -242,9 +242,10 @@ impl History {
             failed => format!(" {failed} operations failed and were left out."),
         };
         let unused = self.unused.said().map(|said| format!(" {said}"));
-        let zero = match self.unused.form.begins_with_zero {
-            true => " A 0 that nobody wrote counts as the first value.",
-            false => "",
+        let zero = if self.unused.form.begins_with_zero {
+            " A 0 that nobody wrote counts as the first value."
+        } else {
+            ""
         };
         format!(
             "{} of {} on {} judged.{open}{failed}{zero}{}",

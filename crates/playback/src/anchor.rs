@@ -99,7 +99,7 @@ mod tests {
 
     use replication::run;
     use serde_json::json;
-    use trials::shipped;
+    use test_support::shipped;
 
     use super::*;
     use crate::violations::violation_time;

@@ -231,7 +231,7 @@ impl Clock {
 #[cfg(test)]
 mod tests {
     use replication::run;
-    use trials::shipped;
+    use test_support::shipped;
 
     use super::*;
 

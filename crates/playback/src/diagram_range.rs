@@ -127,7 +127,7 @@ impl DiagramRange {
 mod tests {
     use replication::primitives::time::SimTime;
     use replication::run;
-    use trials::shipped;
+    use test_support::shipped;
 
     use super::*;
     use crate::cached_run::CachedRun;

@@ -9,12 +9,12 @@ use replication::promise::{Promise, Violation};
 use replication::run::Run;
 use replication::scenario::{PlaygroundScene, Scenario, Trigger};
 use replication::trace::{Action, Kind, Outcome};
-use scene::FailoverStep;
+use run_index::FailoverStep;
 
-pub use scene::ROUND_START;
+pub use run_index::ROUND_START;
 
 /// How long an episode continues after the last change on a replica. This stretch is played slowly.
-const SETTLE_US: u64 = scene::BEAT_US;
+const SETTLE_US: u64 = run_index::BEAT_US;
 /// The client who makes the round's main write.
 pub const ALICE: ClientId = ClientId(0);
 /// The second client.

@@ -11,7 +11,7 @@ use replication::trace::Kind;
 use crate::violations::{most_relevant_violation, violation_count_until, violation_time};
 
 /// The promises that are pinned if the scenario names none.
-pub const DEFAULT_PROMISES: [Promise; 3] = scene::PICTURED;
+pub const DEFAULT_PROMISES: [Promise; 3] = run_index::READ_PROMISES;
 /// Only this many of the first and of the last violations can add a lamp, which bounds the cost in a long run.
 const VIOLATIONS_SCANNED: usize = 64;
 
@@ -30,7 +30,9 @@ pub struct Lamp {
 pub fn lamps(run: &dyn Run, story: &Scenario) -> Vec<Lamp> {
     let pinned = pinned_promises(story);
     let mut lamps: Vec<Lamp> = pinned.iter().map(|promise| lamp(run, *promise)).collect();
-    let has_fixed_promises = scene::SceneOptions::of(run.scenario()).promises.is_some();
+    let has_fixed_promises = run_index::DisplayOptions::of(run.scenario())
+        .promises
+        .is_some();
     if has_fixed_promises {
         return lamps;
     }
@@ -38,7 +40,7 @@ pub fn lamps(run: &dyn Run, story: &Scenario) -> Vec<Lamp> {
     for promise in Promise::all() {
         if !pinned.contains(&promise)
             && is_eligible[promise.number()]
-            && scene::is_about(run, promise)
+            && run_index::is_relevant(run, promise)
         {
             let extra = lamp(run, promise);
             if extra.violation_count > 0 {
@@ -88,7 +90,7 @@ pub fn pinned_promises(story: &Scenario) -> Vec<Promise> {
         candidates.extend(story.expect.broken.iter().copied());
     }
     if candidates.is_empty() {
-        for (index, promise) in scene::own_promises(story).enumerate() {
+        for (index, promise) in run_index::featured_promises(story).enumerate() {
             // Most stories with a leader list `OneLeaderAtATime` in passing. It is their subject only if it comes first.
             if index == 0 || promise != Promise::OneLeaderAtATime {
                 candidates.push(promise);

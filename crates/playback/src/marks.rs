@@ -2,9 +2,9 @@
 //!
 //! A [`Marker`] is a notable event of one run, found by `scene`. A [`Mark`] is an icon, positioned on the shared timeline.
 
+use narration::Course;
+use narration::quantity::timestamp;
 use replication::primitives::time::SimTime;
-use scene::Course;
-use scene::quantity::moment;
 use scene::timeline::{Marker, MarkerKind};
 use text::language::sentences;
 use text::tr;
@@ -86,7 +86,7 @@ pub fn marks(simulation: &Simulation, forks: Vec<(SimTime, &str)>, violations: b
             at_us: at.0,
             is_second_run: false,
             shape: MarkShape::Fork,
-            label: tr!("{moment}: {name}", moment = moment(at.0)),
+            label: tr!("{moment}: {name}", moment = timestamp(at.0)),
         }));
     }
     marks
@@ -95,7 +95,9 @@ pub fn marks(simulation: &Simulation, forks: Vec<(SimTime, &str)>, violations: b
 /// False only for a violation of a promise that the first run is not about.
 fn is_relevant(simulation: &Simulation, marker: &Marker) -> bool {
     match marker.kind {
-        MarkerKind::Violation(promise) => simulation.with(|run, _| scene::is_about(run, promise)),
+        MarkerKind::Violation(promise) => {
+            simulation.with(|run, _| run_index::is_relevant(run, promise))
+        }
         _ => true,
     }
 }
@@ -128,7 +130,7 @@ fn mark_for(simulation: &Simulation, marker: &Marker, is_second_run: bool) -> Ma
 #[cfg(test)]
 mod tests {
     use replication::run;
-    use trials::shipped;
+    use test_support::shipped;
 
     use super::*;
 

@@ -220,7 +220,7 @@ mod tests {
     use replication::primitives::time::SimTime;
     use replication::run;
     use scene::SceneIndex;
-    use trials::shipped;
+    use test_support::shipped;
 
     use super::*;
 

@@ -23,7 +23,7 @@ const BUSY_WINDOW_MS: f64 = 2_000.0;
 pub fn next_stage_change(simulation: &Simulation, clock: &Clock) -> Option<SimTime> {
     if simulation.is_live_traffic() {
         // Live traffic repaints its picture in every frame, so only the next change of its cards or headline needs a render.
-        return simulation.with(scene::stage::traffic::next_news);
+        return simulation.with(scene::traffic::next_news);
     }
     let first = change_after(simulation, simulation.now())?;
     (!is_busy(simulation, clock, first)).then_some(first)

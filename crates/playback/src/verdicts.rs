@@ -1,8 +1,9 @@
 //! Groups a run's promises (consistency guarantees) by their verdict at the cursor (the playback position).
 
+use narration::PromiseRow;
 use replication::promise::State;
 use replication::run::Run;
-use scene::{PromiseRow, SceneIndex};
+use scene::SceneIndex;
 
 /// A run's promises, each in exactly one group.
 #[derive(Clone, Debug, Default)]
@@ -21,7 +22,7 @@ impl Verdicts {
     /// Groups the promises of `run` by their verdict at its cursor.
     pub fn of(run: &dyn Run, index: &SceneIndex) -> Verdicts {
         let mut verdicts = Verdicts::default();
-        for row in scene::promise_rows(run, index) {
+        for row in narration::promise_rows(run, index) {
             match row.state {
                 State::Broken => verdicts.violated.push(row),
                 _ if row.is_unsure => verdicts.unsure.push(row),
@@ -46,7 +47,7 @@ mod tests {
     #[test]
     fn unsure_promise_is_not_reported_as_kept() {
         let text = "leader a followers b, c  preset consul@9\nApp writes x = 1\ncut a from b, c\nwait\nApp reads x from b";
-        let scenario = controls::writing::read(text).unwrap();
+        let scenario = app_logic::writing::read(text).unwrap();
         let seed = scenario.seed;
         let mut cached = CachedRun::of(run::open(Arc::new(scenario), seed));
         cached.seek(SimTime(u64::MAX));
@@ -54,11 +55,11 @@ mod tests {
         let verdicts = Verdicts::of(run, &cached.index);
         let unsure = Vec::from_iter(verdicts.unsure.iter().map(|row| (row.title, row.mark)));
         assert_eq!(unsure, [("Linearizable", "?")]);
-        let summary_sentence = scene::verdict_words(run);
+        let summary_sentence = narration::verdict_words(run);
         assert!(summary_sentence.starts_with("Unsure"));
         // A figure must not report the promise as kept to the page around it either.
         let (url, has_ended) = ("", true);
-        let events = controls::links::host::HostState::default().news(run, url, has_ended);
+        let events = app_logic::links::host::HostState::default().news(run, url, has_ended);
         let ended = serde_json::json!(events.last().unwrap().message());
         assert_eq!(ended["verdicts"]["linearizable"], "unknown");
         assert_eq!(ended["unsure"][0], "linearizable");

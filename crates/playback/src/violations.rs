@@ -1,13 +1,13 @@
 //! Looks up violations of promises (consistency guarantees) by time and by relevance, in the simulated part of a run.
 //!
 //! A violation is identified by its index in [`Run::violations`], which is sorted by time. It is on topic if the run's
-//! story is about its promise: see [`scene::is_about`]. The cursor is the playback position.
+//! story is about its promise: see [`run_index::is_about`]. The cursor is the playback position.
 
 use replication::primitives::time::SimTime;
 use replication::promise::Violation;
 use replication::run::Run;
-use scene::options::{SceneOptions, Subject};
-use scene::stage::traffic;
+use run_index::{DisplayOptions, Subject};
+use scene::traffic;
 
 use super::episode::Episode;
 
@@ -120,12 +120,12 @@ fn violation_count_before(run: &dyn Run, at: SimTime) -> usize {
 }
 
 fn is_on_topic(run: &dyn Run, index: usize) -> bool {
-    scene::is_about(run, run.violations()[index].promise) && has_picture(run, index)
+    run_index::is_relevant(run, run.violations()[index].promise) && has_picture(run, index)
 }
 
 /// Live traffic draws only some violations.
 fn has_picture(run: &dyn Run, index: usize) -> bool {
-    SceneOptions::of(run.scenario()).subject != Subject::Traffic
+    DisplayOptions::of(run.scenario()).subject != Subject::Traffic
         || traffic::is_drawn(run, &run.violations()[index])
 }
 
@@ -133,8 +133,8 @@ fn has_picture(run: &dyn Run, index: usize) -> bool {
 mod tests {
     use replication::promise::Promise;
     use replication::run;
-    use scene::{first_of, own_violation};
-    use trials::shipped;
+    use run_index::{featured_violation, first_violation_index};
+    use test_support::shipped;
 
     use super::*;
 
@@ -168,7 +168,10 @@ mod tests {
         assert_eq!(current_violation(run, None), None);
         let upcoming =
             current_or_upcoming_violation(run, None).expect("the story breaks a promise");
-        assert_eq!(Some(upcoming), first_of(run, Promise::ReadYourWrites));
+        assert_eq!(
+            Some(upcoming),
+            first_violation_index(run, Promise::ReadYourWrites)
+        );
     }
 
     #[test]
@@ -178,7 +181,8 @@ mod tests {
         run.seek(SimTime(u64::MAX));
         let (run, promise) = (run.as_ref(), Promise::Linearizable);
         let later = |index: &usize| adjacent_violations(run, *index).next;
-        let indexes: Vec<usize> = std::iter::successors(first_of(run, promise), later).collect();
+        let indexes: Vec<usize> =
+            std::iter::successors(first_violation_index(run, promise), later).collect();
         assert!(indexes.len() > 1);
         assert_eq!(indexes.len() as u32, run.verdict(promise).violations);
         assert_eq!(adjacent_violations(run, indexes[0]).previous, None);
@@ -194,10 +198,11 @@ mod tests {
         let mut run = run::open(scenario.clone(), scenario.seed);
         run.seek(SimTime(u64::MAX));
         let run = run.as_ref();
-        let first = first_of(run, Promise::BoundedStaleness).expect("this story breaks it");
+        let first =
+            first_violation_index(run, Promise::BoundedStaleness).expect("this story breaks it");
         assert_eq!(run.violations()[first].promise, Promise::BoundedStaleness);
         assert!(next_violation_time(run, SimTime::ZERO) < Some(violation_time(run, first)));
-        assert_eq!(first_of(run, Promise::OneLeaderAtATime), None);
+        assert_eq!(first_violation_index(run, Promise::OneLeaderAtATime), None);
     }
 
     #[test]
@@ -209,7 +214,7 @@ mod tests {
             };
             let mut run = run::open(scenario.clone(), scenario.seed);
             run.seek(SimTime(u64::MAX));
-            let main_violation = own_violation(run.as_ref()).expect("the story breaks it");
+            let main_violation = featured_violation(run.as_ref()).expect("the story breaks it");
             assert_eq!(run.violations()[main_violation].promise, named, "{name}");
             later_than_another += u32::from(
                 violation_time(run.as_ref(), 0) < violation_time(run.as_ref(), main_violation),

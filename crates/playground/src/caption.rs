@@ -2,13 +2,13 @@
 //!
 //! While live traffic flows, the page shows [`crate::live::caption`] instead.
 
+use narration::{Caption, activity, news};
 use playback::simulation::Simulation;
 use replication::primitives::ids::OpId;
 use replication::promise::Violation;
 use replication::run::Run;
 use replication::scenario::{Ack, Scenario};
-use scene::narration::{activity, news};
-use scene::{Caption, SceneIndex};
+use scene::SceneIndex;
 use text::language::sentences;
 use text::{tr, trn};
 
@@ -48,11 +48,11 @@ fn narration(
 ) -> Caption {
     let cached = simulation.cached();
     let (run, index) = (cached.run.as_ref(), &cached.index);
-    if let Some(by_author) = scene::figure_caption(run, index) {
+    if let Some(by_author) = narration::figure_caption(run, index) {
         return by_author;
     }
     let narrator = Narrator { run, index };
-    let violation = highlighted.or_else(|| scene::fresh_harm(run, index));
+    let violation = highlighted.or_else(|| narration::headline_violation(run, index));
     let violation_caption = violation.map(|violation| harm::caption(run, index, violation));
     match cached
         .episode

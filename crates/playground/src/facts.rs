@@ -1,6 +1,6 @@
 //! The fact beside a slider: what its position asks for, and how long that takes.
 
-use scene::quantity::wait_words;
+use narration::quantity::wait_words;
 use text::{tr, trn};
 
 use crate::summary::unbroken;

@@ -1,12 +1,13 @@
 //! The playground's words for a violation: who is harmed, and why.
 
+use narration::Caption;
+use narration::news::conflict_words;
+use narration::stale_read::why_old;
 use replication::primitives::ids::{Change, KeyId, NodeId, OpId, Value};
 use replication::promise::{Promise, Violation};
 use replication::run::Run;
 use replication::trace::{Action, Kind};
-use scene::narration::news::conflict_words;
-use scene::narration::stale_read::why_old;
-use scene::{Caption, SceneIndex};
+use scene::SceneIndex;
 use text::tr;
 
 use crate::payment::{QUESTION, stored_write};
@@ -44,7 +45,7 @@ fn cause(run: &dyn Run, index: &SceneIndex, violation: &Violation) -> Option<Str
             tr!("Questions and answers are in 2 partitions, and each is copied on its own.");
         return Some(cause.to_owned());
     }
-    let names = scene::stage_names(run, index);
+    let names = narration::stage_names(run, index);
     let overtaken = overtaken_copy(run, violation).map(|copy| names.node(copy));
     let overtaken = overtaken.map(|name| tr!("It overtook the question on the way to {name}."));
     overtaken.or_else(|| why_old(run, &names, violation))
@@ -80,7 +81,7 @@ fn overtaken_copy(run: &dyn Run, violation: &Violation) -> Option<NodeId> {
             && question.write.is_none()
             && log.all(|entry| entry.write != Some(QUESTION))
     };
-    scene::stale_answers(run, violation)
+    run_index::stale_answers(run, violation)
         .map(|(_, copy)| copy)
         .filter(is_overtaken)
         .min()
@@ -97,7 +98,7 @@ fn headline(run: &dyn Run, index: &SceneIndex, violation: &Violation) -> String 
         };
     }
     let Kind::Saw { op, held, .. } = records[violation.at.index()].kind else {
-        return scene::harm_headline(run, index, violation);
+        return narration::harm_headline(run, index, violation);
     };
     let who = names.client(op.client);
     match (violation.promise, Activity::of(run.scenario())) {
@@ -112,7 +113,7 @@ fn headline(run: &dyn Run, index: &SceneIndex, violation: &Violation) -> String 
         }
         (Promise::ConsistentPrefix, _) => tr!("{who} sees only the answer."),
         (Promise::Linearizable, _) => tr!("{who} sees an old value."),
-        _ => scene::harm_headline(run, index, violation),
+        _ => narration::harm_headline(run, index, violation),
     }
 }
 

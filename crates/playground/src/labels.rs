@@ -1,10 +1,10 @@
 //! The labels below the picture: one for each extra, with its price, and one for the visitor's actions.
 
+use narration::quantity::wait_words;
 use playback::episode::Episode;
 use replication::fixes::has_unchecked_times;
 use replication::scenario::{ReadPolicy, Scenario};
 use replication::trace::Kind;
-use scene::quantity::wait_words;
 use text::tr;
 
 use crate::live::{Request, Requests};

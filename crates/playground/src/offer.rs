@@ -5,6 +5,7 @@
 
 use std::sync::Arc;
 
+use narration::news::lacks_leader;
 use replication::fixes::{self, Fix, RealSystem};
 use replication::guarantees::is_guaranteed;
 use replication::primitives::ids::ClientId;
@@ -12,9 +13,9 @@ use replication::promise::Promise;
 use replication::run::Run;
 use replication::scenario::Scenario;
 use replication::trace::Kind;
-use scene::narration::news::lacks_leader;
-use scene::stage::traffic::reader_of;
-use scene::{PICTURED, SceneIndex};
+use run_index::READ_PROMISES;
+use scene::SceneIndex;
+use scene::traffic::reader_of;
 
 use crate::live::LiveRates;
 use crate::payment::Ending;
@@ -100,7 +101,7 @@ fn guaranteed_for_payment(run: &dyn Run, promise: Promise, candidates: Vec<Fix>)
 
 /// The first candidate that guarantees a promise while nothing fails. Under a fault, one round must show that it still helps.
 fn fix_for_traffic(playground: &Playground, promise: Promise) -> Option<Fix> {
-    let lane = PICTURED.iter().position(|other| *other == promise)?;
+    let lane = READ_PROMISES.iter().position(|other| *other == promise)?;
     let round = playground.round_without_faults().scenario;
     let mut candidates = in_real_system(&round, promise, fixes::candidates(&round, promise));
     let rank = |fix: &Fix| {

@@ -3,6 +3,7 @@
 use std::cell::{Ref, RefCell};
 use std::sync::Arc;
 
+use narration::Caption;
 use playback::episode::{ALICE, Episode};
 use playback::simulation::Simulation;
 use playback::violations::{violation_at_cursor, violation_time};
@@ -13,11 +14,11 @@ use replication::trace::{Kind, Record};
 use scene::diagram::Window;
 use scene::export::frames::Surround;
 use scene::export::still::Still;
-use scene::picture::geometry::{Point, Rect};
-use scene::picture::label::{Label, fit, lines};
-use scene::stage::traffic::{harms_in_span, is_drawn_read};
+use scene::shapes::geometry::{Point, Rect};
+use scene::shapes::label::{Label, fit, lines};
 use scene::timeline::Pacing;
-use scene::{Caption, Face, Form, Shape, Tone};
+use scene::traffic::{harms_in_span, is_drawn_read};
+use scene::{Face, Form, Shape, Tone};
 use text::tr;
 
 use crate::caption::with_arrangement;
@@ -201,12 +202,12 @@ impl Surround for RoundSurround {
         if let Some(film) = &self.film {
             film.seek(run.now());
             let lit = violation_at_cursor(run).map(|number| &run.violations()[number]);
-            return match scene::figure_caption(run, index) {
+            return match narration::figure_caption(run, index) {
                 Some(by_author) => with_arrangement(by_author, run.scenario()),
                 None => crate::caption(film, lit, None),
             };
         }
-        scene::figure_caption(run, index).unwrap_or_else(|| {
+        narration::figure_caption(run, index).unwrap_or_else(|| {
             let status = self.status(still);
             live::caption(
                 &status,

@@ -2,7 +2,7 @@
 //! card the author or the visitor has chosen.
 
 use replication::promise::Promise;
-use scene::PICTURED;
+use run_index::READ_PROMISES;
 use text::tr;
 
 use crate::{Mode, Parameter};
@@ -86,13 +86,13 @@ impl Selection {
     pub fn cards(&self) -> Vec<Promise> {
         let has_card =
             |promise: &Promise| (self.lanes.as_ref()).is_none_or(|lanes| lanes.contains(promise));
-        PICTURED.into_iter().filter(has_card).collect()
+        READ_PROMISES.into_iter().filter(has_card).collect()
     }
 
     /// The promise that the picture, the headline and the table of live traffic are about. At first, that is the first card's.
     pub fn chosen(&self) -> Promise {
         let first = || self.cards().first().copied();
-        self.promise.or_else(first).unwrap_or(PICTURED[0])
+        self.promise.or_else(first).unwrap_or(READ_PROMISES[0])
     }
 
     /// The same with one of the usual controls shown or hidden.
@@ -108,7 +108,7 @@ impl Selection {
     #[must_use]
     pub fn toggling_lane(&self, promise: Promise) -> Self {
         Selection {
-            lanes: toggled(self.lanes.as_deref(), &PICTURED, &promise),
+            lanes: toggled(self.lanes.as_deref(), &READ_PROMISES, &promise),
             promise: self
                 .promise
                 .filter(|chosen| *chosen != promise && self.cards().contains(chosen)),

@@ -8,9 +8,10 @@ use replication::primitives::time::SimTime;
 use replication::promise::Promise;
 use replication::run::Run;
 use replication::trace::{Kind, Record};
-use scene::{Leadership, PICTURED, SceneIndex};
+use run_index::{Leadership, READ_PROMISES, Request, RequestIndex};
+use scene::SceneIndex;
 
-use crate::live::{Breaks, EARLIER_FAULTS_MS, REPEATED_FAULTS, Request, Requests, WARM_UP};
+use crate::live::{Breaks, EARLIER_FAULTS_MS, REPEATED_FAULTS, WARM_UP};
 use crate::scenario::detection_us;
 use crate::{Activity, Injection, Playground, Situation, TimedAction};
 
@@ -97,7 +98,7 @@ impl Status {
             is_fault_news: false,
             losses: Vec::new(),
             has_new_loss: false,
-            breaks: PICTURED.map(|promise| Breaks::of(run, promise)),
+            breaks: READ_PROMISES.map(|promise| Breaks::of(run, promise)),
             service: Service::default(),
         };
         if playground.activity == Activity::Live {
@@ -105,7 +106,11 @@ impl Status {
             status.is_new_round = playground.seed != Playground::default().seed
                 && WARM_UP < run.now()
                 && run.now() < REPEATED_FAULTS;
-            status.service = Service::since(status.changed_at.unwrap_or_default(), run);
+            status.service = Service::since(
+                status.changed_at.unwrap_or_default(),
+                run.now(),
+                &index.requests,
+            );
             let detection_us = detection_us(run.scenario(), status.settings.situation());
             let recovered = status.changed_at.map(|at| at.after_us(detection_us));
             status.is_recovering = recovered.is_some_and(|at| run.now() < at);
@@ -201,28 +206,29 @@ impl Status {
 }
 
 impl Service {
-    fn since(change: SimTime, run: &dyn Run) -> Self {
-        let requests = Requests::of(run).ended;
-        let past = requests.partition_point(|request| request.end <= run.now());
-        let (past, future) = requests.split_at(past);
-        // A request that was under way at the change may have succeeded before it.
-        let tests = past.iter().filter(|request| {
-            request.start >= change || (request.has_failed && request.end >= change)
-        });
-        let last = |is_wanted: fn(&Request) -> bool| {
-            let request = tests.clone().rfind(|request| is_wanted(request))?;
-            Some(if request.has_failed {
+    fn since(change: SimTime, now: SimTime, requests: &RequestIndex) -> Self {
+        let ended = || (requests.all().iter()).filter_map(|request| Some((request, request.end?)));
+        let last_attempt = |is_wanted: fn(&Request) -> bool| {
+            // A request that was under way at the change may have succeeded before it.
+            let attempts = ended().filter(|(request, end)| {
+                let is_after_change =
+                    request.start_us >= change.0 || end.has_failed() && end.at_us >= change.0;
+                is_wanted(request) && is_after_change && end.at_us <= now.0
+            });
+            let (_, end) = attempts.max_by_key(|(_, end)| end.seq)?;
+            Some(if end.has_failed() {
                 Attempt::Failed
             } else {
                 Attempt::Succeeded
             })
         };
-        let is_alices_write = |request: &Request| request.is_write && request.op.client == ALICE;
+        let is_alices_write = |request: &Request| request.is_write() && request.op.client == ALICE;
         Service {
-            write: last(is_alices_write),
-            read: last(|request| !request.is_write),
-            has_later_write: (future.iter())
-                .any(|request| is_alices_write(request) && !request.has_failed),
+            write: last_attempt(is_alices_write),
+            read: last_attempt(|request| !request.is_write()),
+            has_later_write: ended().any(|(request, end)| {
+                is_alices_write(request) && end.at_us > now.0 && !end.has_failed()
+            }),
         }
     }
 }

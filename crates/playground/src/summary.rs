@@ -1,6 +1,6 @@
 //! A mode's result over many seeds, in a few words.
 
-use scene::quantity::wait_words;
+use narration::quantity::wait_words;
 use text::tr;
 
 /// What a cell of All modes says.

@@ -1,9 +1,9 @@
 //! All modes in all situations. Each cell is a result over many seeds.
 
+use narration::quantity::{listed, wait_words};
 use replication::fixes::RealSystem;
 use replication::scenario::{ProtocolKind, ReadPolicy, Scenario};
 use scene::Tone;
-use scene::quantity::{listed, wait_words};
 use text::{tr, trn};
 
 use crate::mode_rows::is_stall;

@@ -100,7 +100,7 @@ impl Roster {
         }
     }
 
-    /// Reads a file in UTF-8, UTF-16 or UTF-32.
+    /// Reads a file in UTF-8 or UTF-16.
     ///
     /// # Errors
     /// One that names the line, what is wrong there, and what to do.
@@ -157,9 +157,10 @@ impl Roster {
         let students = &names.students;
         let count = |name: &String| students.iter().filter(|other| *other == name).count();
         names.emails.retain(|index, _| count(&students[*index]) > 1);
-        match names.students.is_empty() {
-            true => Err("the list has no names: write one on each line".to_owned()),
-            false => Ok(names),
+        if names.students.is_empty() {
+            Err("the list has no names: write one on each line".to_owned())
+        } else {
+            Ok(names)
         }
     }
 

@@ -3,7 +3,9 @@
 //! An address names a place, and may have parts: `practice?chapter=lag&lang=es`. All places share the parts `lang` and
 //! `theme`. The others are the place's own, and only the place knows what their values mean.
 
-use std::fmt::{self, Write};
+use std::fmt;
+
+use percent_encoding::{AsciiSet, CONTROLS, percent_decode_str, utf8_percent_encode};
 
 /// The playground's name.
 pub const PLAYGROUND: &str = "playground";
@@ -264,21 +266,30 @@ pub fn refusal(name: &str, value: &str, allowed: &str) -> String {
     format!("{name}={shown}: {allowed}")
 }
 
-/// What an address holds as it is. Other characters are written as bytes, `%20`.
-fn is_plain(byte: u8) -> bool {
-    byte.is_ascii_alphanumeric() || b"-_.~/:,!*'()@$;".contains(&byte)
-}
+/// The characters that an address writes as bytes, such as `%20`.
+const ESCAPED: &AsciiSet = &CONTROLS
+    .add(b' ')
+    .add(b'"')
+    .add(b'#')
+    .add(b'%')
+    .add(b'&')
+    .add(b'+')
+    .add(b'<')
+    .add(b'=')
+    .add(b'>')
+    .add(b'?')
+    .add(b'[')
+    .add(b'\\')
+    .add(b']')
+    .add(b'^')
+    .add(b'`')
+    .add(b'{')
+    .add(b'|')
+    .add(b'}');
 
 /// A text as a name or a value of an address.
 pub fn encoded(text: &str) -> String {
-    let mut encoded = String::with_capacity(text.len());
-    for byte in text.bytes() {
-        if is_plain(byte) {
-            encoded.push(char::from(byte));
-        } else {
-            _ = write!(encoded, "%{byte:02X}");
-        }
-    }
+    let mut encoded = String::from_iter(utf8_percent_encode(text, ESCAPED));
     // At the end of a link, a full stop is taken for that of the sentence around it.
     if encoded.ends_with('.') {
         encoded.truncate(encoded.len() - 1);
@@ -292,18 +303,14 @@ pub fn encoded(text: &str) -> String {
 /// # Errors
 /// If its bytes are not written as `%20` is, or are no text.
 pub fn decoded(text: &str) -> Result<String, String> {
-    let refused = || "a percent sign must come before two digits, as in %20".to_owned();
-    let mut bytes = Vec::with_capacity(text.len());
-    let mut rest = text.bytes();
-    while let Some(byte) = rest.next() {
-        if byte != b'%' {
-            bytes.push(byte);
-            continue;
-        }
-        let mut digit = || char::from(rest.next()?).to_digit(16);
-        let (high, low) = (digit(), digit());
-        let byte = high.zip(low).map(|(high, low)| high * 16 + low);
-        bytes.push(byte.ok_or_else(refused)? as u8);
+    // The library would keep a stray `%`, which is the sign of a link that was cut off.
+    let begins_with_byte = |rest: &str| {
+        rest.as_bytes()
+            .first_chunk::<2>()
+            .is_some_and(|digits| digits.iter().all(u8::is_ascii_hexdigit))
+    };
+    match percent_decode_str(text).decode_utf8() {
+        Ok(decoded) if text.split('%').skip(1).all(begins_with_byte) => Ok(decoded.into_owned()),
+        _ => Err("a percent sign must come before two digits, as in %20".to_owned()),
     }
-    String::from_utf8(bytes).map_err(|_| refused())
 }

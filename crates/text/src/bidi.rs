@@ -22,9 +22,10 @@ pub fn has_rtl(text: &str) -> bool {
 
 /// The text with an arrow for each of the two characters that turn all letters after them round.
 pub fn without_overrides(text: String) -> String {
-    match text.contains(['\u{202d}', '\u{202e}']) {
-        true => text.replace('\u{202d}', "⇒").replace('\u{202e}', "⇐"),
-        false => text,
+    if text.contains(['\u{202d}', '\u{202e}']) {
+        text.replace('\u{202d}', "⇒").replace('\u{202e}', "⇐")
+    } else {
+        text
     }
 }
 

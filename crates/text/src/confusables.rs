@@ -38,9 +38,10 @@ fn latin(letter: char) -> Option<char> {
 fn number(name: &str) -> Option<&str> {
     let (whole, decimals) = name.split_once('.').unwrap_or((name, "0"));
     let are_digits = |text: &str| !text.is_empty() && text.bytes().all(|b| b.is_ascii_digit());
-    let short = match name.contains('.') {
-        true => name.trim_end_matches('0').trim_end_matches('.'),
-        false => name,
+    let short = if name.contains('.') {
+        name.trim_end_matches('0').trim_end_matches('.')
+    } else {
+        name
     };
     let digits = whole.trim_start_matches('0').len().max(1);
     (are_digits(whole) && are_digits(decimals)).then(|| &short[whole.len() - digits..])
@@ -83,9 +84,10 @@ fn is_accent(letter: char) -> bool {
 pub fn spelt(name: &str) -> String {
     let mut spelt = String::new();
     for letter in quoted(name).chars() {
-        match letter == ' ' || is_seen(letter) {
-            true => spelt.push(letter),
-            false => spelt.extend(letter.escape_unicode()),
+        if letter == ' ' || is_seen(letter) {
+            spelt.push(letter)
+        } else {
+            spelt.extend(letter.escape_unicode())
         }
     }
     spelt

@@ -74,9 +74,10 @@ pub fn markup(text: &str) -> String {
 
 /// A cell of CSV, in quotation marks if it needs them. See [`quoted_cell`].
 pub fn cell(text: &str) -> String {
-    match text.contains([',', '"', '\n']) {
-        true => quoted_cell(text),
-        false => no_formula(text),
+    if text.contains([',', '"', '\n']) {
+        quoted_cell(text)
+    } else {
+        no_formula(text)
     }
 }
 
@@ -108,9 +109,10 @@ fn except<'a>(text: &'a str, kept: &[char], write: fn(char, &mut String)) -> Cow
     }
     let mut escaped = String::with_capacity(text.len());
     for character in text.chars() {
-        match is_escaped(character) {
-            true => write(character, &mut escaped),
-            false => escaped.push(character),
+        if is_escaped(character) {
+            write(character, &mut escaped)
+        } else {
+            escaped.push(character)
         }
     }
     escaped.into()

@@ -1,13 +1,13 @@
 //! From the bytes of a file to its text: the first step of every reader.
 //!
-//! It takes UTF-8, UTF-16 and UTF-32, any ends of lines, and the code fence that chats and Markdown put around a text.
-//! Every line keeps its number. Other encodings are refused, because a wrong guess would garble names without a word.
+//! It takes UTF-8, and UTF-16 with a byte order mark, as Windows saves it. Other encodings are refused, because a wrong guess
+//! would silently garble names. It also takes any line endings, and the code fence that chats and Markdown put around a text.
+//! Every line keeps its number.
 //!
 //! A text can be shorter than its file. So a reader checks its limit first.
 
 use std::borrow::Cow;
 
-use crate::encoding::{self, Wide};
 use crate::file_kind::{NoText, no_text};
 
 const BYTE_ORDER_MARK: &[u8] = "\u{feff}".as_bytes();
@@ -46,14 +46,18 @@ impl Unreadable {
 /// # Errors
 /// If it is another kind of file, or in another encoding.
 pub fn text(file: &[u8]) -> Result<String, Unreadable> {
-    if let Some(kind) = no_text(file) {
-        return Err(Unreadable::Kind(kind));
-    }
-    match encoding::decode(file) {
-        Ok(text) => Ok(tidy(&text)),
-        Err(before) => Err(Unreadable::Encoding {
-            line: tidy(&before).matches('\n').count() + 1,
-        }),
+    decode(file).map(|text| tidy(&text))
+}
+
+/// The text of a file without its byte order mark, and otherwise unchanged.
+///
+/// # Errors
+/// If it is another kind of file, or in another encoding.
+pub fn decode(file: &[u8]) -> Result<String, Unreadable> {
+    let bytes = to_utf8(file.into())?;
+    match str::from_utf8(&bytes) {
+        Ok(text) => Ok(text.trim_start_matches('\u{feff}').to_owned()),
+        Err(error) => Err(wrong_encoding_after(&bytes[..error.valid_up_to()])),
     }
 }
 
@@ -68,19 +72,42 @@ pub fn tidy(text: &str) -> String {
 /// stay. So do carriage returns if there are line feeds: progress bars put them within a line.
 ///
 /// # Errors
-/// If it is another kind of file.
-pub fn printed(mut file: Cow<'_, [u8]>) -> Result<Cow<'_, [u8]>, NoText> {
-    if let Some(kind) = no_text(&file) {
-        return Err(kind);
-    }
-    if let Some(wide) = Wide::of(&file) {
-        file = wide.transcode(file.into_owned()).into();
-    }
+/// If it is another kind of file, or if it is not even partly UTF-8.
+pub fn printed(file: Cow<'_, [u8]>) -> Result<Cow<'_, [u8]>, Unreadable> {
+    let mut file = to_utf8(file)?;
     if !file.contains(&b'\n') && file.contains(&b'\r') {
         let returns = file.to_mut().iter_mut().filter(|byte| **byte == b'\r');
         returns.for_each(|byte| *byte = b'\n');
     }
     Ok(unwrapped(file))
+}
+
+/// Converts UTF-16, and leaves other bytes as they are.
+fn to_utf8(file: Cow<'_, [u8]>) -> Result<Cow<'_, [u8]>, Unreadable> {
+    if let Some(kind) = no_text(&file) {
+        return Err(Unreadable::Kind(kind));
+    }
+    let converted = match &*file {
+        [0xff, 0xfe, rest @ ..] => Some(String::from_utf16le(rest)),
+        [0xfe, 0xff, rest @ ..] => Some(String::from_utf16be(rest)),
+        _ => None,
+    };
+    let bytes = match converted {
+        None => file,
+        Some(Ok(text)) => text.into_bytes().into(),
+        Some(Err(_)) => return Err(wrong_encoding_after(b"")),
+    };
+    // UTF-32, and UTF-16 without a mark, can pass for UTF-8 that is full of zeros.
+    if (bytes.first_chunk::<4>()).is_some_and(|start| start.contains(&0) && *start != [0; 4]) {
+        return Err(wrong_encoding_after(b""));
+    }
+    Ok(bytes)
+}
+
+/// The error for a file that begins with these valid bytes.
+fn wrong_encoding_after(valid: &[u8]) -> Unreadable {
+    let line = tidy(&String::from_utf8_lossy(valid)).matches('\n').count() + 1;
+    Unreadable::Encoding { line }
 }
 
 /// Takes away the marks at both ends. If the text begins with a fence, all fences become blank lines.
@@ -163,7 +190,16 @@ mod tests {
         let in_line_2 = "line 2: not UTF-8. Save the file as UTF-8";
         assert_eq!(said(b"Ann\r\nZo\xeb\r\n"), in_line_2);
         assert_eq!(said(b"Ann\rZo\xeb\r"), in_line_2);
-        assert_eq!(said(b"\xff\xfea\0\n\0\0\xd8"), in_line_2);
+        // Damaged UTF-16, UTF-16 without a mark, and UTF-32.
+        for file in [
+            &b"\xff\xfea\0\0\xd8"[..],
+            b"a\0b\0",
+            b"\0a\0b",
+            b"\xff\xfe\0\0a\0\0\0",
+            b"\0\0\xfe\xff\0\0\0a",
+        ] {
+            assert_eq!(said(file), "line 1: not UTF-8. Save the file as UTF-8");
+        }
         assert_eq!(said(b"%PDF"), "the file is a PDF: a list");
         assert_eq!(
             said(b"\x1f\x8b"),

@@ -42,14 +42,15 @@ pub(crate) fn no_text(bytes: &[u8]) -> Option<NoText> {
     let (first, kind, is_packed) = KINDS.iter().find(|(first, ..)| bytes.starts_with(first))?;
     let start = &bytes[..bytes.len().min(100)];
     let has = |name: &&[u8]| start.windows(name.len()).any(|part| part == *name);
-    Some(match first.starts_with(b"PK") && OFFICE.iter().any(has) {
-        true => NoText {
+    Some(if first.starts_with(b"PK") && OFFICE.iter().any(has) {
+        NoText {
             kind: WORKBOOK,
             is_packed: false,
-        },
-        false => NoText {
+        }
+    } else {
+        NoText {
             kind,
             is_packed: *is_packed,
-        },
+        }
     })
 }

@@ -9,12 +9,13 @@ extern crate self as text;
 
 pub mod address;
 pub mod bidi;
+pub mod catalogue;
 pub mod confusables;
-pub mod encoding;
 pub mod escape;
 pub mod file;
 pub mod file_kind;
 pub mod language;
+pub mod lenient_json;
 pub mod number;
 pub mod phrase;
 pub mod suggestion;

@@ -77,9 +77,10 @@ impl Call {
     }
 
     fn next(&mut self) -> Result<TokenStream, String> {
-        match self.rest.is_empty() {
-            true => Err("an argument is missing".to_owned()),
-            false => Ok(self.rest.remove(0).into_iter().collect()),
+        if self.rest.is_empty() {
+            Err("an argument is missing".to_owned())
+        } else {
+            Ok(self.rest.remove(0).into_iter().collect())
         }
     }
 

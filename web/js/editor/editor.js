@@ -114,7 +114,7 @@ class ScenarioEditor extends HTMLElement {
     return this.#view.state.selection.main.head;
   }
 
-  /** @param {string} json See `crates/controls/src/writing/hints.rs`. */
+  /** @param {string} json See `crates/app_logic/src/writing/hints.rs`. */
   set hints(json) {
     this.#view.dispatch({ effects: setHints.of(JSON.parse(json)) });
   }

@@ -2,7 +2,7 @@
 
 /**
  * The names of the stories that were played to their end, and of the puzzles that were solved: see `web/src/app/progress.rs`
- * and `crates/controls/src/puzzles/levels.rs`.
+ * and `crates/app_logic/src/puzzles/levels.rs`.
  */
 export function seenStories() {
   const solved = kept('localStorage', 'replicascope.puzzles')?.replaceAll('*', '').split(' ').slice(1) ?? [];
@@ -16,7 +16,7 @@ const UNTITLED = 'A figure';
 
 /**
  * The stories that the visitor wrote, the newest first. Texts with the same title are versions of one story:
- * see `crates/controls/src/storage/drafts.rs`.
+ * see `crates/app_logic/src/storage/drafts.rs`.
  * @returns {{ title: string, versions: Version[] }[]}
  */
 export function ownStories() {

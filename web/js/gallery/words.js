@@ -1,5 +1,5 @@
 // The gallery's words in the page's language. A translated page has those that it needs in its head: see
-// `crates/xtask/src/documents/scripts.rs`. The data stays English, and is translated where it is shown.
+// `crates/dev/xtask/src/documents/scripts.rs`. The data stays English, and is translated where it is shown.
 
 /** @type {{ texts?: Record<string, unknown>, contexts?: Record<string, Record<string, unknown>> } | undefined} */
 let catalogue = JSON.parse(globalThis.document?.querySelector('script#translations')?.textContent ?? 'null') ?? undefined;

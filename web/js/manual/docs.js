@@ -3,7 +3,7 @@
 //
 // This script is in the head and not deferred, so that the page has its colours before it is visible.
 (() => {
-  /** The examples have this address instead of the site's. `crates/xtask/src/documents/page.rs` uses it too. */
+  /** The examples have this address instead of the site's. `crates/dev/xtask/src/documents/page.rs` uses it too. */
   const EXAMPLE = 'https://example.org/replicascope/';
 
   /** The theme that the visitor has chosen. */
@@ -24,7 +24,7 @@
 
   const site = new URL('.', document.baseURI).href;
 
-  /** @type {Record<string, string>} A translated page has them in its head: see `crates/xtask/src/documents/scripts.rs`. */
+  /** @type {Record<string, string>} A translated page has them in its head: see `crates/dev/xtask/src/documents/scripts.rs`. */
   const translations = JSON.parse(document.querySelector('script#translations')?.textContent ?? '{}').contexts?.site ?? {};
   /** @type {(text: string, values?: Record<string, unknown>) => string} The build finds each literal that this is called with. */
   const tr = (text, values = {}) => (translations[text] ?? text).replace(/\{(\w+)\}/g, (_, name) => String(values[name]));

@@ -1,4 +1,4 @@
-// The learning path: terms, questions, challenges and the reader's progress. `crates/xtask/src/documents/lesson/` writes the
+// The learning path: terms, questions, challenges and the reader's progress. `crates/dev/xtask/src/documents/lesson/` writes the
 // elements that this script looks for.
 //
 // The progress stays in this browser. Only in a SCORM package does it go to the learning platform instead.

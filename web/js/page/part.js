@@ -1,4 +1,4 @@
-// The build adds this to the script that loads the later parts of the program: see `crates/xtask/src/site/parts.rs`.
+// The build adds this to the script that loads the later parts of the program: see `crates/dev/xtask/src/site/parts.rs`.
 
 /**
  * Starts a part.

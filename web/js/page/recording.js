@@ -45,7 +45,7 @@
     setTimeout(showPoster, POSTER_AFTER_MS);
   }
 
-  // Shows the title and the poster of the story that is loading: see `crates/xtask/src/site/posters.rs`.
+  // Shows the title and the poster of the story that is loading: see `crates/dev/xtask/src/site/posters.rs`.
   async function showPoster() {
     const [title, poster] = [waiting.querySelector('h2'), waiting.querySelector('img')];
     title.textContent = window.frameElement?.getAttribute('title') ?? '';

@@ -3,7 +3,7 @@
 //! Live traffic (the playground's continuous workload) always resumes after it has replayed a violation. A narrated story
 //! pauses at each new sentence, and resumes only if the user has unchecked “Wait at each sentence”.
 
-use controls::store::{Intent, Overlay, Playback, StopReason};
+use app_logic::store::{Intent, Overlay, Playback, StopReason};
 use gloo_timers::callback::Interval;
 use text::tr;
 use yew::prelude::*;
@@ -39,7 +39,8 @@ pub fn AutoResume(props: &AppProps) -> Html {
 fn start_resume_timer(app: AppContext) -> Interval {
     let is_after_replay = app.store().playback == Playback::AfterReplay;
     let caption = caption::at_cursor(&app);
-    let mut delay_ms = scene::reading_ms(&format!("{} {}", caption.headline, caption.text)) as u32;
+    let mut delay_ms =
+        narration::reading_ms(&format!("{} {}", caption.headline, caption.text)) as u32;
     if app.store().replay.is_some() {
         delay_ms += REPLAY_EXTRA_PAUSE_MS;
     }

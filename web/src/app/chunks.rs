@@ -13,14 +13,16 @@
 
 use std::cell::{Cell, RefCell};
 
-use controls::links::address::{Address, SavedStory, in_editor, open_saved};
+use app_logic::links::address::{Address, SavedStory, in_editor, open_saved};
+use narration::{Caption, CaptionTime};
 use playground::{Harm, Playground, Remedy};
 use replication::run::Run;
-use scene::picture::geometry::Rect;
-use scene::{Caption, CaptionTime, SceneIndex};
+use scene::SceneIndex;
+use scene::shapes::geometry::Rect;
 use text::address::Page;
 use text::tr;
 use wasm_bindgen::JsValue;
+
 #[cfg(feature = "parts")]
 use wasm_split_helpers::{SplitLoaderError as LoadError, wasm_split};
 use yew::platform::spawn_local;
@@ -225,7 +227,9 @@ static COMMON: CommonFunctions = CommonFunctions {
     },
     open_url: url_reader::open_url,
     caption: stage::caption::of_story_or_traffic,
-    caption_time: |app| app.with_highlighted(scene::caption_time),
+    caption_time: |app| {
+        app.with_highlighted(|run, index, violation| narration::caption_time(run, index, violation))
+    },
     suggest_fix: playground::offer,
 };
 

@@ -4,9 +4,9 @@
 
 use std::cell::{Cell, RefCell};
 
-use scene::language::{ENGLISH, of_story};
+use narration::story_language::of_story;
 use text::address::Fragment;
-use text::language::best_match;
+use text::language::{ENGLISH, best_match};
 use text::tr;
 use yew::prelude::*;
 

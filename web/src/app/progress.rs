@@ -3,7 +3,7 @@
 //! There are no accounts: the names of the finished stories are in `localStorage`, separated by spaces.
 //! `web/js/gallery/kept.js` reads them, too.
 
-use controls::store::StopReason;
+use app_logic::store::StopReason;
 use text::language::title;
 use text::tr;
 use yew::prelude::*;

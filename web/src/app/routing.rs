@@ -17,10 +17,10 @@
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 
-use controls::links::address::Address;
-use controls::links::following::UrlFollower;
-use controls::links::visit;
-use controls::store::{Frontend, Intent, PageState, PanelTab};
+use app_logic::links::address::Address;
+use app_logic::links::following::UrlFollower;
+use app_logic::links::visit;
+use app_logic::store::{Frontend, Intent, PageState, PanelTab};
 use text::address::{self, Fragment, SitePlace};
 
 use crate::app::context::AppContext;

@@ -1,12 +1,12 @@
 //! Saves the undo tree of the open story in the browser, and restores it on the next visit.
 //!
-//! The trees of all stories are encoded as one string, which [`controls::storage::runs`] reads and updates. That needs much
+//! The trees of all stories are encoded as one string, which [`app_logic::storage::runs`] reads and updates. That needs much
 //! code, so the initial chunk calls this module through [`ToolFunctions`](crate::app::chunks::ToolFunctions).
 
 use std::rc::Rc;
 
-use controls::storage::runs;
-use controls::store::{Branches, Intent};
+use app_logic::storage::runs;
+use app_logic::store::{Branches, Intent};
 
 use crate::app::context::AppContext;
 use crate::app::routing;

@@ -5,12 +5,12 @@
 //! in `sessionStorage` and in memory, in case storage is full or blocked.
 //!
 //! Storage holds strings, so a list of texts is encoded as one string, with the current text first. The pure functions of
-//! [`controls::storage::drafts`] take such a string and return the changed one.
+//! [`app_logic::storage::drafts`] take such a string and return the changed one.
 
 use std::cell::RefCell;
 use std::thread::LocalKey;
 
-use controls::storage::drafts;
+use app_logic::storage::drafts;
 use gloo_events::EventListener;
 use text::tr;
 use web_sys::Storage;

@@ -3,10 +3,11 @@
 use std::cell::RefCell;
 use std::rc::Rc;
 
-use controls::links::sharing::{Opening, Presentation, Shareable};
+use app_logic::links::sharing::{Opening, Presentation, Shareable};
+use narration::story_language::of_story;
 use replication::scenario::Scenario;
-use scene::language::{ENGLISH, of_story};
 use text::address::Page;
+use text::language::ENGLISH;
 use yew::prelude::*;
 
 use crate::app::context::AppContext;

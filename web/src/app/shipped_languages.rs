@@ -1,4 +1,4 @@
-//! The languages in the language menu. `crates/xtask` includes this file to build the same menu for the static pages.
+//! The languages in the language menu. `crates/dev/xtask` includes this file to build the same menu for the static pages.
 
 /// The source language, as `(language tag, native name)`.
 pub const SOURCE_LANGUAGE: (&str, &str) = ("en", "English");

@@ -1,6 +1,6 @@
 //! Opens the current URL: fetches and parses its story (a hand-written scenario), opens the run, and reports bad parameters.
 //!
-//! `controls` does the parsing, in three stages. A [`Visit`] is the routed URL fragment with its syntax errors. An [`Address`]
+//! `app_logic` does the parsing, in three stages. A [`Visit`] is the routed URL fragment with its syntax errors. An [`Address`]
 //! holds its parameters. [`Opened`] is the run that results from applying them to the story.
 //!
 //! A figure is the compact view that authors embed in their own page, the host page.
@@ -8,16 +8,16 @@
 use std::cell::Cell;
 use std::rc::Rc;
 
-use controls::judged::EXAMPLE_NAMES;
-use controls::links::address::{
+use app_logic::history_report::EXAMPLE_NAMES;
+use app_logic::links::address::{
     self, Address, LinkedMoment, Opened, Play, RunChange, StorySource, ViewMode,
 };
-use controls::links::following::UrlFollower;
-use controls::links::host::HostEvent;
-use controls::links::visit::Visit;
-use controls::puzzles::levels;
-use controls::store::{Intent, RunPicture};
-use controls::writing;
+use app_logic::links::following::UrlFollower;
+use app_logic::links::host::HostEvent;
+use app_logic::links::visit::Visit;
+use app_logic::puzzles::levels;
+use app_logic::store::{Intent, RunPicture};
+use app_logic::writing;
 use replication::scenario::Scenario;
 use text::address::{HISTORY_EXAMPLE, PLAYGROUND, SitePlace, Theme};
 use text::language::{in_english, sentences};

@@ -10,11 +10,11 @@
 
 use std::cell::RefCell;
 
-use controls::links::address::{self, Address, Play, StorySource, ViewMode};
-use controls::links::following::{self, UrlFollower};
-use controls::links::visit;
-use controls::storage::drafts;
-use controls::writing;
+use app_logic::links::address::{self, Address, Play, StorySource, ViewMode};
+use app_logic::links::following::{self, UrlFollower};
+use app_logic::links::visit;
+use app_logic::storage::drafts;
+use app_logic::writing;
 use text::address::Page;
 
 use crate::app::context::AppContext;

@@ -1,8 +1,8 @@
 //! The table of all modes in all situations. A click on a cell plays a run with its result.
 
-use controls::edit::playground::Click;
+use app_logic::edit::playground::Click;
+use narration::quantity::wait_words;
 use playground::{Activity, Column, ModeTable, RateCache, Situation, live, payment, scene_name};
-use scene::quantity::wait_words;
 use text::tr;
 use yew::prelude::*;
 

@@ -20,7 +20,7 @@ use crate::components::stage::{Stage, text_alternative};
 use crate::components::widgets::after_sliding::after_sliding;
 use crate::components::widgets::per_tick::per_tick;
 use crate::platform;
-use controls::store::RunPicture;
+use app_logic::store::RunPicture;
 
 /// The properties of a figure.
 #[derive(PartialEq, Properties)]

@@ -1,11 +1,11 @@
-//! The page around a figure: it hears what happens here, and can ask for things. [`controls::links::host`] knows the words.
+//! The page around a figure: it hears what happens here, and can ask for things. [`app_logic::links::host`] knows the words.
 
-use controls::edit::common::change_setting_for_host;
-use controls::knobs::KnobChange;
-use controls::links::address::{Address, FigureHeight};
-use controls::links::host::{HostEvent, HostRequest, HostState, MAX, read};
-use controls::searches::fixes::Job;
-use controls::writing::story_of;
+use app_logic::edit::common::change_setting_for_host;
+use app_logic::knobs::KnobChange;
+use app_logic::links::address::{Address, FigureHeight};
+use app_logic::links::host::{HostEvent, HostRequest, HostState, MAX, read};
+use app_logic::searches::fixes::Job;
+use app_logic::writing::story_of;
 use gloo_timers::callback::Timeout;
 use js_sys::{JSON, Object};
 use replication::fixes::Attempt;
@@ -24,7 +24,7 @@ use crate::platform;
 use crate::platform::listeners::use_listener;
 use crate::platform::observers::use_height;
 use crate::workers::fixes::FixWorker;
-use controls::store::RunPicture;
+use app_logic::store::RunPicture;
 
 /// Nothing that one sees.
 #[component]

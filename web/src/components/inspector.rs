@@ -6,7 +6,7 @@ use yew::prelude::*;
 use crate::app::chunks::{Late, LateView};
 use crate::app::context::{AppContext, AppProps};
 use crate::platform;
-use controls::store::PanelTab;
+use app_logic::store::PanelTab;
 
 const OPEN_TAB: &str = ".inspector [aria-selected=true]";
 
@@ -18,9 +18,10 @@ pub fn Inspector(props: &AppProps) -> Html {
     let Some(open) = store.panel else {
         return Html::default();
     };
-    let tabs: &[PanelTab] = match store.shows_survey {
-        true => &[PanelTab::Settings],
-        false => &PanelTab::ALL,
+    let tabs: &[PanelTab] = if store.shows_survey {
+        &[PanelTab::Settings]
+    } else {
+        &PanelTab::ALL
     };
     let open = if tabs.contains(&open) { open } else { tabs[0] };
     let onkeydown = {

@@ -4,8 +4,8 @@ use std::cell::RefCell;
 use std::rc::Rc;
 
 use gloo_timers::callback::Timeout;
-use scene::language::{self, Catalogue, ENGLISH};
-use text::language::speak_english;
+use text::catalogue::Catalogue;
+use text::language::{ENGLISH, speak_english};
 use yew::prelude::*;
 
 use crate::app::context::{AppContext, AppProps};
@@ -37,7 +37,7 @@ pub fn Translator(props: &AppProps) -> Html {
                     speak(&app, found.ok().flatten().map(|found| (&*asked, found)));
                 }
             });
-            match language::catalogues_for(tag) {
+            match text::language::catalogues_for(tag) {
                 Ok(names) => find(names.into_iter().map(str::to_owned).collect(), heard),
                 Err(why) => heard.emit(Err(format!("The story’s language is “{tag}”, but {why}."))),
             }
@@ -63,7 +63,7 @@ pub fn Translator(props: &AppProps) -> Html {
 /// language. [`Translator`] says what has gone wrong.
 pub fn in_wanted_language(app: &AppContext, open: impl Fn() + 'static) {
     let (app, tag) = (app.clone(), requested_tag(app));
-    let Ok(names) = language::catalogues_for(&tag) else {
+    let Ok(names) = text::language::catalogues_for(&tag) else {
         return open();
     };
     let names = names.into_iter().map(str::to_owned).collect();

@@ -1,6 +1,6 @@
 //! The glossary: every technical term in alphabetical order, or those that a search finds.
 
-use scene::glossary::{FoundTerms, Term};
+use narration::glossary::{FoundTerms, Term};
 use text::address::{Page, decoded, encoded};
 use text::language::is_translating;
 use text::tr;
@@ -36,9 +36,10 @@ pub fn Glossary() -> Html {
         String::new()
     });
     let (found, is_search) = (FoundTerms::of(&query), !query.trim().is_empty());
-    let said = match is_search {
-        true => found.said(),
-        false => tr!("What the words mean on this page. Some entries also name the words that other systems use.").to_owned(),
+    let said = if is_search {
+        found.said()
+    } else {
+        tr!("What the words mean on this page. Some entries also name the words that other systems use.").to_owned()
     };
     html! {
         <main class="limits glossary" id="glossary" tabindex="-1">

@@ -1,6 +1,6 @@
 //! The page that says what the simulation leaves out.
 
-use controls::texts::limits::{LIMITS, Omission};
+use app_logic::texts::limits::{LIMITS, Omission};
 use text::address::Page;
 use text::language::in_english;
 use yew::prelude::*;

@@ -3,11 +3,11 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
-use controls::links::following::MOMENT_INTERVAL_MS;
-use controls::store::Intent;
+use app_logic::links::following::MOMENT_INTERVAL_MS;
+use app_logic::store::{Intent, Overlay};
 use gloo_timers::callback::{Interval, Timeout};
-use scene::language::ENGLISH;
 use text::address::Page;
+use text::language::ENGLISH;
 use text::tr;
 use wasm_bindgen::JsCast;
 use yew::prelude::*;
@@ -15,11 +15,10 @@ use yew::prelude::*;
 use crate::app::auto_resume::AutoResume;
 use crate::app::chunks::{ChunkLoadAlert, Late, LateView};
 use crate::app::context::{AppContext, use_app};
-use crate::app::language;
 use crate::app::player::initial_state;
 use crate::app::progress::WelcomeBackLink;
 use crate::app::recording::use_recording_handover;
-use crate::app::routing;
+use crate::app::{language, routing};
 use crate::components::dialogs::terms::TermCard;
 use crate::components::figure::Figure;
 use crate::components::figure_head::figure_head;
@@ -33,7 +32,6 @@ use crate::components::title::Title;
 use crate::components::widgets::after_sliding::after_sliding;
 use crate::platform;
 use crate::platform::listeners::use_listener;
-use controls::store::Overlay;
 
 /// How long the visitor has to stay somewhere before the address says it: Safari refuses more than a few changes a second.
 const FOLLOW_MS: u32 = 500;

@@ -1,6 +1,6 @@
 //! Renders the shapes of the crate `scene` as SVG elements in Yew's virtual DOM.
 
-use scene::picture::geometry::{Rect, tenths};
+use scene::shapes::geometry::{Rect, tenths};
 use scene::{Form, Shape};
 use yew::prelude::*;
 use yew::virtual_dom::{Key, VList};

@@ -11,8 +11,8 @@ use replication::primitives::time::SimTime;
 use replication::run::Run;
 use replication::scenario::Scenario;
 use scene::SceneIndex;
-use scene::picture::geometry::Point;
-use scene::stage::traffic::{Chip, Picture, Traffic, View};
+use scene::shapes::geometry::Point;
+use scene::traffic::{Chip, Picture, Traffic, View};
 use wasm_bindgen::JsCast;
 use web_sys::{CssStyleDeclaration, Element, SvgElement};
 

@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use ::exports::Format;
 use animation::{Animation, FrameTiming};
-use controls::storage::files::file_name;
+use app_logic::storage::files::file_name;
 use gloo_events::EventListener;
 use js_sys::{Array, Reflect, Uint8Array};
 use playground::live::ChartDrawing;
@@ -151,9 +151,10 @@ fn save_picture(
     is_png: bool,
     told: &Callback<String>,
 ) -> Result<(), JsValue> {
-    match is_png {
-        true => paint(&[("data-svg", svg)], &format!("{name}.png"), told, |_| {}),
-        false => save_text(svg, &format!("{name}.svg"), told),
+    if is_png {
+        paint(&[("data-svg", svg)], &format!("{name}.png"), told, |_| {})
+    } else {
+        save_text(svg, &format!("{name}.svg"), told)
     }
 }
 

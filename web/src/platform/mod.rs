@@ -280,7 +280,7 @@ pub fn normalize_url() -> Option<()> {
     let window = web_sys::window()?;
     let (search, typed) = (window.location().search().ok()?, fragment());
     let (query, normal) =
-        controls::links::address::normalize(search.trim_start_matches('?'), &typed);
+        app_logic::links::address::normalize(search.trim_start_matches('?'), &typed);
     if normal == typed {
         return None;
     }

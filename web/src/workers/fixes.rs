@@ -1,4 +1,4 @@
-//! Lets a worker or the page do work that takes many runs ([`controls::searches::fixes`]).
+//! Lets a worker or the page do work that takes many runs ([`app_logic::searches::fixes`]).
 //!
 //! If there can be no worker, the page makes the runs, in pieces that leave it time to draw. Like the run, the work is
 //! outside the virtual DOM, and tells the page when there are new results.
@@ -7,8 +7,8 @@ use std::cell::RefCell;
 use std::rc::Rc;
 use std::sync::Arc;
 
-use controls::searches::fixes::{Job, Work, WorkProgress};
-use controls::worker_api::RunSpec;
+use app_logic::searches::fixes::{Job, Work, WorkProgress};
+use app_logic::worker_api::RunSpec;
 use gloo_timers::callback::Timeout;
 use replication::fixes::{self, TaskResult};
 use replication::scenario::Scenario;

@@ -3,7 +3,7 @@
 use std::cell::RefCell;
 use std::rc::Rc;
 
-use controls::survey::{Lab, SeedBatch};
+use app_logic::survey::{Lab, SeedBatch};
 use replication::survey::Survey;
 use yew::Callback;
 

@@ -3,8 +3,8 @@
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 
-use controls::links::address::Address;
-use controls::store::{Intent, PanelTab, RunPicture};
+use app_logic::links::address::Address;
+use app_logic::store::{Intent, PanelTab, RunPicture};
 use gloo_timers::callback::Timeout;
 use playground::live::RateChart;
 use playground::{Batch, ModeRows, ModeTable, Playground, Rates, Situation};

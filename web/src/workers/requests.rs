@@ -7,11 +7,11 @@ use std::cell::RefCell;
 use std::ops::Range;
 
 use ::exports::Format;
-use controls::judged::{self, Judged};
-use controls::links::address::Address;
-use controls::searches::explore::{SearchReport, Searcher};
-use controls::searches::results::{Listed, Lister};
-use controls::worker_api::{RunSpec, SeekTimes, Throughput};
+use app_logic::history_report::{self, Judged};
+use app_logic::links::address::Address;
+use app_logic::searches::explore::{SearchReport, Searcher};
+use app_logic::searches::results::{Listed, Lister};
+use app_logic::worker_api::{RunSpec, SeekTimes, Throughput};
 use js_sys::Uint8Array;
 use playground::{Batch, Rates};
 use replication::fixes::TaskResult;
@@ -108,7 +108,7 @@ impl WorkerRequest for RunSurvey {
     type Response = Survey;
 
     fn answer(self) -> Result<Survey, String> {
-        controls::survey::run(&self.document, self.seeds)
+        app_logic::survey::run(&self.document, self.seeds)
     }
 }
 
@@ -179,7 +179,7 @@ impl WorkerRequest for JudgeHistory {
     type Response = Result<Judged, String>;
 
     fn answer(self) -> Result<Self::Response, String> {
-        Ok(judged::judge_file(
+        Ok(history_report::judge_file(
             &self.file.to_vec(),
             self.has_one_primary,
         ))

@@ -2,7 +2,7 @@
 //! compiled.
 
 use ::exports::Format;
-use controls::worker_api::RunSpec;
+use app_logic::worker_api::RunSpec;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use serde_wasm_bindgen::{from_value, preserve};
@@ -14,7 +14,7 @@ use yew::Callback;
 
 use crate::platform;
 use crate::workers::requests::{ExportRun, ExportedRun, WorkerRequest, to_js};
-use controls::store::PageState;
+use app_logic::store::PageState;
 
 /// The worker's script, which is next to the page.
 const SCRIPT: &str = "worker.js";

@@ -57,7 +57,7 @@ const NOTES: &str = "\
 To begin, try `replicascope run double-transfer`. A story is an example scenario; `replicascope stories` lists the \
 built-in ones. A file of the same name takes precedence.
 
-Input: UTF-8, UTF-16 or UTF-32, with any line endings, optionally inside a Markdown fence.
+Input: UTF-8, or UTF-16 with a byte order mark, with any line endings, optionally inside a Markdown fence.
 
 Output: `-o FILE` writes atomically and preserves the file's mode. Only devices, pipes and files in read-only directories \
 are written in place. Input files and read-only files are never overwritten. Warnings and errors go to standard error. \
@@ -515,15 +515,17 @@ fn check(command: &CliCommand) -> Result<(), String> {
         CliCommand::Questions(questions) => questions.check(),
         CliCommand::Survey(SurveyArguments { files, also, .. }) => {
             let count = files.len() * (1 + also.len());
-            let also = match also.is_empty() {
-                true => "",
-                false => ", with those of --also,",
+            let also = if also.is_empty() {
+                ""
+            } else {
+                ", with those of --also,"
             };
-            match count <= SURVEYS_MAX {
-                true => Ok(()),
-                false => Err(format!(
+            if count <= SURVEYS_MAX {
+                Ok(())
+            } else {
+                Err(format!(
                     "survey: {count} files{also} are not allowed: at most {SURVEYS_MAX}"
-                )),
+                ))
             }
         }
         _ => Ok(()),

@@ -57,9 +57,10 @@ impl<F: Formats> Args for Output<F> {
             return command.arg(output.help(help));
         }
         let values = all.iter().map(|it| {
-            PossibleValue::new(it.name).help(match it.endings.is_empty() {
-                true => it.help.to_owned(),
-                false => format!("{}; {}", it.help, endings([it])),
+            PossibleValue::new(it.name).help(if it.endings.is_empty() {
+                it.help.to_owned()
+            } else {
+                format!("{}; {}", it.help, endings([it]))
             })
         });
         let by_ending = all.iter().any(|it| !it.endings.is_empty());

@@ -4,8 +4,8 @@ use std::ffi::OsString;
 use std::ops::RangeInclusive;
 use std::path::{Path, PathBuf};
 
+use app_logic::links::address::LinkedMoment;
 use clap::{Args, ValueEnum, ValueHint::FilePath};
-use controls::links::address::LinkedMoment;
 use replication::primitives::time::SimTime;
 use replication::scenario::limits::INTEGER_MAX;
 use serde_json::Value as Json;
@@ -122,11 +122,10 @@ impl PictureArguments {
                 "{option} needs a GIF, --steps or --diagram: one picture of the stage shows one moment, which --at chooses"
             ));
         }
-        match self.scale.is_some() && matches!(kind, PictureFormat::Svg | PictureFormat::Pdf) {
-            true => {
-                Err("--scale needs a PNG or a GIF: an SVG or a PDF is sharp at any size".to_owned())
-            }
-            false => Ok(()),
+        if self.scale.is_some() && matches!(kind, PictureFormat::Svg | PictureFormat::Pdf) {
+            Err("--scale needs a PNG or a GIF: an SVG or a PDF is sharp at any size".to_owned())
+        } else {
+            Ok(())
         }
     }
 }

@@ -52,9 +52,10 @@ pub struct QuestionsArguments {
 
 impl QuestionsArguments {
     pub fn plan(&self) -> ClassPlan {
-        let asked = match self.kinds.is_empty() {
-            true => &QuestionKind::USUAL[..],
-            false => &self.kinds,
+        let asked = if self.kinds.is_empty() {
+            &QuestionKind::USUAL[..]
+        } else {
+            &self.kinds
         };
         let is_asked = |kind: &QuestionKind| asked.contains(kind);
         ClassPlan {

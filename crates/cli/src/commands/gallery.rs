@@ -3,7 +3,7 @@
 use std::ffi::{OsStr, OsString};
 use std::path::Path;
 
-use controls::storage::files::file_name;
+use app_logic::storage::files::file_name;
 use replication::scenario::as_json;
 use replication::scenario::limits::FILE_BYTES;
 use serde_json::{Value as Json, json};

@@ -93,9 +93,10 @@ fn unpacked(file: Vec<u8>) -> Result<Vec<u8>, String> {
         ));
     }
     // The header of an archive would pass as the beginning of a log, and the other files in it as more of the history.
-    match bytes.get(257..).is_some_and(|it| it.starts_with(b"ustar")) && bytes[..257].contains(&0) {
-        true => Err("the gzip file holds a tar archive. Unpack it first".to_owned()),
-        false => Ok(bytes),
+    if bytes.get(257..).is_some_and(|it| it.starts_with(b"ustar")) && bytes[..257].contains(&0) {
+        Err("the gzip file holds a tar archive. Unpack it first".to_owned())
+    } else {
+        Ok(bytes)
     }
 }
 

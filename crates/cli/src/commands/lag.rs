@@ -4,7 +4,7 @@ use replication::scenario::pg_stat_replication::{
     self, BYTES_MAX, EMPTY, SAMPLES_MIN, Standby, StandbyLag,
 };
 use serde_json::{Value as Json, json};
-use text::file::{self, Unreadable};
+use text::file;
 use text::time::duration;
 
 use crate::arguments::LagArguments;
@@ -64,8 +64,8 @@ fn decode(bytes: Vec<u8>) -> Result<String, String> {
         return Err(format!("the file is too long: at most {BYTES_MAX} bytes"));
     }
     // psql writes its own remarks in the encoding of the terminal.
-    let printed = file::printed(bytes.into())
-        .map_err(|kind| Unreadable::Kind(kind).said("the rows are plain text or CSV"))?;
+    let printed =
+        file::printed(bytes.into()).map_err(|why| why.said("the rows are plain text or CSV"))?;
     Ok(String::from_utf8_lossy(&printed).into_owned())
 }
 

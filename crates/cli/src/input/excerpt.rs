@@ -27,7 +27,7 @@ pub fn located(error: &ScenarioError, text: &str) -> String {
     };
     // The reader notices a repeated field only after its value, which may be lines later.
     let root = syntax.is_about_content.then(|| parsed(text)).flatten();
-    let at = syntax.place_in(text);
+    let at = syntax.offset_in(text);
     let said = ScenarioError {
         pointer: String::new(),
         message: syntax.message,

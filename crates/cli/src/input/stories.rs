@@ -136,9 +136,10 @@ fn advice(file: &OsStr, wanted: EntryKind) -> String {
     let stem = path.file_stem().unwrap_or_default().to_string_lossy();
     let is_bare_word = *stem == *file.to_string_lossy();
     let is_named = find(&stem).is_some_and(|(kind, _)| kind == wanted);
-    match file != "-" && !path.exists() && (is_bare_word || is_named) {
-        true => format!(". {}", hint(&stem, Some(wanted))),
-        false => String::new(),
+    if file != "-" && !path.exists() && (is_bare_word || is_named) {
+        format!(". {}", hint(&stem, Some(wanted)))
+    } else {
+        String::new()
     }
 }
 

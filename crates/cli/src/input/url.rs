@@ -3,9 +3,9 @@
 use std::ffi::OsStr;
 use std::path::Path;
 
-use controls::links::address::{Address, LinkedMoment, Opened, inactive_parts};
-use controls::links::visit::open_playground;
-use controls::store::PageState;
+use app_logic::links::address::{Address, LinkedMoment, Opened, inactive_parts};
+use app_logic::links::visit::open_playground;
+use app_logic::store::PageState;
 use serde_json::Value as Json;
 use text::address::{PLAYGROUND, refusal};
 

@@ -69,9 +69,10 @@ impl Destination {
             files::check_output(file, inputs)?;
         }
         Ok(Destination {
-            audience: match is_data {
-                true => Audience::Programs,
-                false => Audience::People,
+            audience: if is_data {
+                Audience::Programs
+            } else {
+                Audience::People
             },
             file: file.map(Path::to_owned),
         })

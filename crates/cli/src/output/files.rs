@@ -47,9 +47,10 @@ fn obstacle(path: &Path) -> Option<&'static str> {
 
 /// Whether the input is this file, by whatever path or link.
 pub fn is_same_file(input: &OsStr, target: &OsStr) -> bool {
-    let input = match input == "-" {
-        true => Handle::stdin().ok(),
-        false => handle(Path::new(input)),
+    let input = if input == "-" {
+        Handle::stdin().ok()
+    } else {
+        handle(Path::new(input))
     };
     input.is_some() && input == handle(Path::new(target))
 }
@@ -156,8 +157,9 @@ fn take_rights(file: &File, old: &Metadata) -> io::Result<()> {
         let _ = fchown(file, None, Some(old.gid()));
     }
     // Some file systems have one mode for all files, and refuse to set it.
-    match file.metadata()?.permissions() == old.permissions() {
-        true => Ok(()),
-        false => file.set_permissions(old.permissions()),
+    if file.metadata()?.permissions() == old.permissions() {
+        Ok(())
+    } else {
+        file.set_permissions(old.permissions())
     }
 }

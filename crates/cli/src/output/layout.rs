@@ -17,9 +17,10 @@ const COLUMN_MIN: usize = 17;
 pub fn fit(text: &str, width: usize) -> String {
     let blocks = text.split("\n\n").map(|block| {
         let lines: Vec<&str> = block.split('\n').collect();
-        match lines.iter().all(|line| display_width(line) <= width) {
-            true => block.to_owned(),
-            false => fit_block(block, width),
+        if lines.iter().all(|line| display_width(line) <= width) {
+            block.to_owned()
+        } else {
+            fit_block(block, width)
         }
     });
     blocks.collect::<Vec<_>>().join("\n\n")

@@ -86,7 +86,7 @@ impl<'a> Explainer<'a> {
         let explain = |(first, count)| {
             self.index.update(run);
             let cause = self.reruns.failure_cause(run, &first);
-            let words = scene::failure_cause_words(run, &self.index, &first, &cause);
+            let words = narration::failure_cause_words(run, &self.index, &first, &cause);
             FailedRequests::of(
                 run,
                 &first,
@@ -102,7 +102,7 @@ impl<'a> Explainer<'a> {
         let run = self.run;
         self.index.update(run);
         let cause = self.reruns.root_cause(run, violation);
-        let words = scene::root_cause_words(run, &self.index, violation, &cause);
+        let words = narration::root_cause_words(run, &self.index, violation, &cause);
         let opening = sentences(&[&violation.sentence, &words.summary]);
         let cause = Cause::of(&cause, words.culprits);
         First {

@@ -175,7 +175,7 @@ fn each_incident_gets_its_real_cure_first_and_no_false_one() {
     let mistakes = Vec::from_iter(
         always
             .into_iter()
-            .chain(trials::sweep(others))
+            .chain(test_support::sweep(others))
             .flat_map(Row::mistakes),
     );
     assert!(mistakes.is_empty(), "{}", mistakes.join("\n"));

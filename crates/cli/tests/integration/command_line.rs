@@ -321,7 +321,7 @@ fn a_survey_counts_every_seed_once() {
 #[test]
 fn every_shipped_scenario_gives_the_verdict_that_it_states() {
     let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/../../scenarios");
-    let files: Vec<String> = trials::files(folder)
+    let files: Vec<String> = test_support::files(folder)
         .iter()
         .map(|path| format!("scenarios/{}", path.file_name().expect("a name").display()))
         .collect();
@@ -329,7 +329,7 @@ fn every_shipped_scenario_gives_the_verdict_that_it_states() {
     let (exercises, mut files): (Vec<_>, Vec<_>) = files
         .into_iter()
         .partition(|file| file.contains("/exercise-"));
-    files.extend(trials::sweep(exercises));
+    files.extend(test_support::sweep(exercises));
     assert!(!files.is_empty());
     let arguments: Vec<&str> = ["check"]
         .into_iter()

@@ -1,11 +1,11 @@
-//! The command lines of the releases still work: see `crates/trials/corpus/README.md`.
+//! The command lines of the releases still work: see `crates/dev/test_support/corpus/README.md`.
 
 use std::fs;
 use std::path::Path;
 
 use questions::ListRules;
 use serde_json::{Value as Json, json};
-use trials::{Published, sweep};
+use test_support::{Published, sweep};
 
 use crate::common::replicascope;
 

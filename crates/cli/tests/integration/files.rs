@@ -158,9 +158,10 @@ fn a_site_gets_stories_in_either_form() {
         "// Week 1\n{ version: 1, title: 'Slow', preset: 'postgresql', clients: [{ name: 'A', does: [{ read: ['x'] }] }], }",
     );
     // Windows has no file with a question mark in its name.
-    let with_sign = match cfg!(windows) {
-        true => "why#.replicascope",
-        false => "why?.replicascope",
+    let with_sign = if cfg!(windows) {
+        "why#.replicascope"
+    } else {
+        "why?.replicascope"
     };
     for (name, text, cause) in [
         ("index.replicascope", FIGURE, "this name is not allowed"),

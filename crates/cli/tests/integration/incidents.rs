@@ -146,7 +146,7 @@ fn a_client_that_reads_its_own_overwritten_value_has_not_read_its_write() {
 #[test]
 #[ignore = "slow"]
 fn the_short_answer_has_the_real_cure_and_nothing_that_fails() {
-    for (file, cure) in trials::sweep([
+    for (file, cure) in test_support::sweep([
         ("head.replicascope", "holds     Carry a session token"),
         (
             "counter.json",

@@ -240,7 +240,7 @@ fn an_order_to_a_restarted_leader_is_obeyed_or_says_why_not() {
 #[test]
 fn no_shipped_story_gives_a_warning() {
     let mut tried = 0;
-    for file in trials::files(concat!(env!("CARGO_MANIFEST_DIR"), "/../../scenarios")) {
+    for file in test_support::files(concat!(env!("CARGO_MANIFEST_DIR"), "/../../scenarios")) {
         let text = fs::read_to_string(&file).unwrap();
         let entries = ["promote", "drop", "delay", "deliveries"];
         if entries

@@ -207,7 +207,7 @@ fn the_same_command_gives_the_same_gif() {
 fn weekly_the_gif_of_each_story_is_small() {
     let folder = Folder::new("all");
     let mut too_large = Vec::new();
-    for story in trials::files(concat!(env!("CARGO_MANIFEST_DIR"), "/../../scenarios")) {
+    for story in test_support::files(concat!(env!("CARGO_MANIFEST_DIR"), "/../../scenarios")) {
         let name = story.file_stem().unwrap().display().to_string();
         let bytes = folder.bytes(&format!("{name}.gif"), &name).len();
         too_large.extend((bytes >= 1_000_000).then_some((name, bytes)));

@@ -8,7 +8,7 @@ const ROOT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../..");
 #[test]
 #[ignore = "slow"]
 fn the_history_of_every_shipped_scenario_is_judged_as_its_run() {
-    let files = trials::files(format!("{ROOT}/scenarios"));
+    let files = test_support::files(format!("{ROOT}/scenarios"));
     let files = Vec::from_iter(files.iter().map(|path| path.display().to_string()));
     let mut told = [0; 2];
     for file in &files {

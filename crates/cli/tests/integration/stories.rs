@@ -34,7 +34,7 @@ fn each_shipped_scenario_is_listed_and_printed_as_it_is() {
     let names: Vec<&str> = rows.filter_map(|row| row.split(' ').next()).collect();
     let root = concat!(env!("CARGO_MANIFEST_DIR"), "/../..");
     let files = ["scenarios", "figures", "puzzles"]
-        .map(|name| trials::files(format!("{root}/{name}")))
+        .map(|name| test_support::files(format!("{root}/{name}")))
         .concat();
     assert_eq!(names.len(), files.len());
     for name in names {
@@ -87,7 +87,7 @@ fn each_command_takes_a_story_as_it_takes_its_file() {
 fn a_history_is_judged_by_its_name_and_the_wrong_command_names_the_right_one() {
     let folder = Folder::new("history");
     let list = folder.run("stories").stdout;
-    for path in trials::files(concat!(env!("CARGO_MANIFEST_DIR"), "/../../histories")) {
+    for path in test_support::files(concat!(env!("CARGO_MANIFEST_DIR"), "/../../histories")) {
         assert!(
             list.contains(path.file_stem().unwrap().to_str().unwrap()),
             "{path:?}"

@@ -153,9 +153,10 @@ impl Graph {
     pub(crate) fn end_of_step(&self, node: usize) -> usize {
         let rest = &self.nodes[node + 1..];
         let is_same = |other: &Operation| self.nodes[node].is_one_step_with(other);
-        match rest.first().is_some_and(is_same) {
-            true => node + rest.partition_point(is_same),
-            false => node,
+        if rest.first().is_some_and(is_same) {
+            node + rest.partition_point(is_same)
+        } else {
+            node
         }
     }
 

@@ -39,9 +39,10 @@ impl Decimal {
         for _ in length..HEAD_DIGITS {
             head *= 10;
         }
-        let tail: String = match whole.len() + fraction.len() > leading + HEAD_DIGITS {
-            true => (digits().skip(leading + HEAD_DIGITS).map(char::from)).collect(),
-            false => String::new(),
+        let tail: String = if whole.len() + fraction.len() > leading + HEAD_DIGITS {
+            (digits().skip(leading + HEAD_DIGITS).map(char::from)).collect()
+        } else {
+            String::new()
         };
         // The length of the file is limited, so the length of a number is too.
         let point = i32::try_from(whole.len()).unwrap_or(i32::MAX / 4)
@@ -78,12 +79,13 @@ impl Ord for Decimal {
             let heads = exponents.then(one.head.cmp(&other.head));
             heads.then_with(|| one.tail.cmp(&other.tail))
         };
-        sign(self)
-            .cmp(&sign(other))
-            .then_with(|| match self.negative {
-                false => size(self, other),
-                true => size(other, self),
-            })
+        sign(self).cmp(&sign(other)).then_with(|| {
+            if self.negative {
+                size(other, self)
+            } else {
+                size(self, other)
+            }
+        })
     }
 }
 

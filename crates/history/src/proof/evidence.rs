@@ -186,9 +186,10 @@ pub(crate) fn smallest(
         enough = enough.min(upto);
         while enough - too_few > 1 {
             let middle = usize::midpoint(too_few, enough);
-            match attempt(middle) {
-                true => enough = middle,
-                false => too_few = middle,
+            if attempt(middle) {
+                enough = middle
+            } else {
+                too_few = middle
             }
         }
         if enough == 0 {

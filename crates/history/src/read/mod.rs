@@ -17,14 +17,15 @@ use std::borrow::Cow;
 use std::fmt::{self, Write as _};
 
 use text::confusables::is_blank;
+use text::file::Unreadable;
 use text::file_kind::NoText;
 use text::number::grouped;
 
 use crate::json::{self, Decimal, Fields, Json, Scalar, quoted};
 use crate::warnings::rounded;
 use crate::{Action, History, KeyId, Operation, SessionId, ValueId};
-
 use bytes::{mend, not_utf_8, two_encodings};
+
 pub use unused::Unused;
 
 /// The largest size of a file, in bytes.
@@ -78,9 +79,10 @@ impl fmt::Display for ParseError {
         };
         // The message stays on one line, even if a column name has line breaks.
         for character in line.iter().chain([&what]).flat_map(|text| text.chars()) {
-            match text::escape::hides(character) {
-                true => write!(f, "{}", character.escape_default())?,
-                false => f.write_char(character)?,
+            if text::escape::hides(character) {
+                write!(f, "{}", character.escape_default())?
+            } else {
+                f.write_char(character)?
             }
         }
         Ok(())
@@ -115,10 +117,14 @@ fn read_bytes(bytes: Cow<'_, [u8]>) -> Result<History, ParseError> {
             allowed: format!("at most {most}"),
         });
     }
-    let mut bytes = text::file::printed(bytes).map_err(|NoText { kind, is_packed }| {
-        let allowed = match is_packed {
-            true => "a text. Unpack it first",
-            false => "a text. Open it in the program that made it, and save the operations as CSV",
+    let mut bytes = text::file::printed(bytes).map_err(|why| {
+        let Unreadable::Kind(NoText { kind, is_packed }) = why else {
+            return bytes::not_utf_8(b"", 0);
+        };
+        let allowed = if is_packed {
+            "a text. Unpack it first"
+        } else {
+            "a text. Open it in the program that made it, and save the operations as CSV"
         };
         ParseError {
             line: None,
@@ -223,13 +229,16 @@ fn read_lines(text: &str, mut file: File) -> Result<History, ParseError> {
             let number = if are_counted { entry } else { line };
             let read =
                 fields(number, text).and_then(|fields| file.line(place == 0, number, fields));
-            read.map_err(|error| match are_counted {
-                true => ParseError {
-                    line: Some(line),
-                    field: format!("entry {entry}, {}", error.field),
-                    ..error
-                },
-                false => error,
+            read.map_err(|error| {
+                if are_counted {
+                    ParseError {
+                        line: Some(line),
+                        field: format!("entry {entry}, {}", error.field),
+                        ..error
+                    }
+                } else {
+                    error
+                }
             })?;
         }
         return file.history();
@@ -319,9 +328,10 @@ fn fields(line: usize, text: &str) -> Result<Fields, ParseError> {
         Ok(other) => Err(error_at(line, "the line", other.to_string(), allowed)),
         Err(malformed) => {
             let rest = text.get(malformed.at..).unwrap_or("");
-            let value = match rest.is_empty() {
-                true => "its end".to_owned(),
-                false => quoted(rest),
+            let value = if rest.is_empty() {
+                "its end".to_owned()
+            } else {
+                quoted(rest)
             };
             let field = format!("the line, at character {}", count(text, malformed.at) + 1);
             Err(error_at(line, &field, value, malformed.allowed))
@@ -640,9 +650,12 @@ impl File {
         operations.sort_unstable_by_key(|one| (one.order(), one.key));
         let rounded = self.rounded.or_else(|| self.forms.rounded());
         let rounded = rounded.or_else(|| rounded::rounded(operations));
-        let rounded = rounded.or_else(|| match self.forms.are_whole_seconds() {
-            true => rounded::in_one_second(operations),
-            false => None,
+        let rounded = rounded.or_else(|| {
+            if self.forms.are_whole_seconds() {
+                rounded::in_one_second(operations)
+            } else {
+                None
+            }
         });
         let doubts = rounded.into_iter().chain(self.forms.mixed());
         let left_out = self.without_return.map(|line| {
@@ -728,12 +741,13 @@ fn failure(line: usize, fields: &Fields) -> Option<String> {
             && match value {
                 Json::Scalar(Scalar::Text(text)) => {
                     let text = text.trim().to_lowercase();
-                    match AMBIGUOUS_FIELDS
+                    if AMBIGUOUS_FIELDS
                         .iter()
                         .any(|one| name.eq_ignore_ascii_case(one))
                     {
-                        true => FAILED.contains(&&*text),
-                        false => !SUCCEEDED.contains(&&*text),
+                        FAILED.contains(&&*text)
+                    } else {
+                        !SUCCEEDED.contains(&&*text)
                     }
                 }
                 Json::Scalar(number @ Scalar::Number(_)) => {
@@ -956,9 +970,10 @@ fn numbered<T: Ord>(items: &[T]) -> (Vec<u32>, Vec<u32>) {
 
 fn shown(name: &str) -> String {
     let is_plain = |b: u8| b.is_ascii_alphanumeric() || matches!(b, b'_' | b'-');
-    match !name.is_empty() && name.len() <= 40 && name.bytes().all(is_plain) {
-        true => name.to_owned(),
-        false => quoted(name),
+    if !name.is_empty() && name.len() <= 40 && name.bytes().all(is_plain) {
+        name.to_owned()
+    } else {
+        quoted(name)
     }
 }
 

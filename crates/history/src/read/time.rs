@@ -36,9 +36,10 @@ impl Forms {
 
     /// Adds a date on this line.
     pub fn date(&mut self, line: usize, date: &Date) {
-        let zone = match date.has_zone {
-            true => &mut self.with_zone,
-            false => &mut self.without_zone,
+        let zone = if date.has_zone {
+            &mut self.with_zone
+        } else {
+            &mut self.without_zone
         };
         zone.get_or_insert(line);
         if !date.has_seconds {

@@ -268,12 +268,12 @@ impl<'a> Judge<'a> {
         if by_causes.lines().is_some() || !self.knows_an_order() {
             return by_causes;
         }
-        let broken = match self.has_one_primary() {
-            true => self.own().find(|own| own.lines().is_some()),
-            false => self
-                .own()
+        let broken = if self.has_one_primary() {
+            self.own().find(|own| own.lines().is_some())
+        } else {
+            self.own()
                 .take(2)
-                .find(|own| is_by_given_order(self.given, own)),
+                .find(|own| is_by_given_order(self.given, own))
         };
         broken.unwrap_or(by_causes)
     }
@@ -294,9 +294,10 @@ impl<'a> Judge<'a> {
         let (given, searches) = (self.given, self.searches());
         let steps = || Steps::new(self.budget.steps);
         let has_one_primary = self.has_one_primary();
-        let by_some_order = match has_one_primary {
-            true => &searches.timed().verdict,
-            false => &searches.ordered().verdict,
+        let by_some_order = if has_one_primary {
+            &searches.timed().verdict
+        } else {
+            &searches.ordered().verdict
         };
         let context = Context {
             has_one_primary,
@@ -310,9 +311,10 @@ impl<'a> Judge<'a> {
         if given.has_appends() && !context.is_explained {
             return Some(Verdict::Unknown);
         }
-        let explained = match given.has_appends() || self.is_explained_in_any_time() {
-            true => vec![true; given.keys.len()],
-            false => searches.timed().explained.clone(),
+        let explained = if given.has_appends() || self.is_explained_in_any_time() {
+            vec![true; given.keys.len()]
+        } else {
+            searches.timed().explained.clone()
         };
         let verdict = sessions::judge(given, guarantee, &explained, &mut steps());
         let verdict = sessions::complete(given, guarantee, verdict, context, &mut steps());

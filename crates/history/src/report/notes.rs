@@ -106,9 +106,10 @@ impl Judge<'_> {
             && self.asked().contains(&Consistency::CausalConvergent)
             && self.searches().ordered().verdict == Verdict::Yes
             && self.convergent().lines().is_some();
-        let own = match self.has_one_primary() {
-            true => "that of the primary",
-            false => "the version_order of the first line",
+        let own = if self.has_one_primary() {
+            "that of the primary"
+        } else {
+            "the version_order of the first line"
         };
         is_other.then(|| format!("The order that explains what was returned is not {own}. By that one, a session read something older than what it knew."))
     }

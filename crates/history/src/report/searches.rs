@@ -214,8 +214,9 @@ fn in_time(history: &History, steps: u64) -> Linearizable {
 }
 
 fn in_any_time(history: &History, steps: &mut Steps) -> Decided {
-    match transactions::has_any(&history.operations) {
-        true => transactions::sequential(history, steps),
-        false => sequential::judge(history, steps),
+    if transactions::has_any(&history.operations) {
+        transactions::sequential(history, steps)
+    } else {
+        sequential::judge(history, steps)
     }
 }

@@ -1,6 +1,6 @@
 use std::assert_matches;
 
-use trials::{exceeds, try_all};
+use test_support::{exceeds, try_all};
 
 use super::*;
 use crate::tests::definitions::{Sort, by_coarse_clock, only, random_history};

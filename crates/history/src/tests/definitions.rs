@@ -3,7 +3,7 @@
 
 use std::ops::Range;
 
-use trials::Random;
+use test_support::Random;
 
 use crate::{Action, History, KeyId, Operation, Scalar, SessionId, ValueId, Verdict};
 

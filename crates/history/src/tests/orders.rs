@@ -1,6 +1,6 @@
 //! Each order that proves a `yes` is replayed here, by the definitions alone.
 
-use trials::{exceeds, try_all};
+use test_support::{exceeds, try_all};
 
 use super::definitions::{Sort, by_coarse_clock, by_pairs, random_history};
 use crate::{Action, Budget, Consistency, History, Judge, Operation, Verdict, judge, read};

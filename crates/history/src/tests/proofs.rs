@@ -1,6 +1,6 @@
 //! How many lines the proofs have, for wrong histories of many kinds.
 
-use trials::Random;
+use test_support::Random;
 
 use crate::json::{self, Json, Scalar};
 use crate::tests::definitions::{Sort, Store, only, random_history, stored};
@@ -170,7 +170,7 @@ const SEEDS: u64 = 4;
 fn a_proof_of_any_fault_has_few_lines_and_they_prove_it_alone() {
     let mut counts = Counts::default();
     let sizes = [30, 100, 300];
-    for case in trials::sweep(0..SEEDS * 12) {
+    for case in test_support::sweep(0..SEEDS * 12) {
         let seed = case / 12;
         let pick = |place: u64, of: u64| (case / place % of) as usize;
         let operations = sizes[pick(4, 3)];
@@ -195,7 +195,7 @@ fn a_proof_of_any_fault_has_few_lines_and_they_prove_it_alone() {
         }
     }
     assert!(
-        trials::exceeds(counts.all, 40) && trials::is_rare(counts.long, counts.all, 50),
+        test_support::exceeds(counts.all, 40) && test_support::is_rare(counts.long, counts.all, 50),
         "{counts:?}"
     );
 }
@@ -250,9 +250,10 @@ fn of(steps: &[(usize, bool, usize, u32)]) -> History {
         line: place + 1,
         session: SessionId(*session as u32),
         key: KeyId(*key as u32),
-        action: match is_write {
-            true => Action::Write(ValueId(*value)),
-            false => Action::Read(ValueId(*value)),
+        action: if *is_write {
+            Action::Write(ValueId(*value))
+        } else {
+            Action::Read(ValueId(*value))
         },
         begins: place * 2,
         ends: Some(place * 2 + 1),

@@ -2,7 +2,7 @@
 
 use history::{Budget, Report};
 
-const FOLDER: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../histories");
+const FOLDER: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../histories");
 
 /// Each file, and its verdicts on `linearizable`, `sequential` and `causal`.
 const PUBLISHED: [(&str, &str); 12] = [
@@ -33,7 +33,7 @@ fn report(text: &str) -> Report {
 
 #[test]
 fn each_has_the_published_verdict_in_at_most_twelve_lines() {
-    assert_eq!(trials::files(FOLDER).len(), PUBLISHED.len());
+    assert_eq!(test_support::files(FOLDER).len(), PUBLISHED.len());
     for (name, published) in PUBLISHED {
         let (text, report) = (text(name), report(&text(name)));
         let words = [&report.linearizable, &report.sequential, &report.causal].map(|it| it.word());

@@ -4,7 +4,7 @@ use history::{Budget, Report, Verdict, judge, judge_one_primary, read};
 
 fn file(name: &str) -> String {
     let path = format!(
-        "{}/../history/tests/files/{name}",
+        "{}/../../history/tests/files/{name}",
         env!("CARGO_MANIFEST_DIR")
     );
     std::fs::read_to_string(path).expect("the file is there")

@@ -8,10 +8,10 @@ use std::cell::RefCell;
 use std::rc::Rc;
 use std::sync::Arc;
 
+use narration::retold::{ChangedBy, retell, saved};
 use replication::fixes::{Attempt, SEEDS, Sample};
 use replication::run::Run;
 use replication::scenario::Scenario;
-use scene::narration::retold::{ChangedBy, retell, saved};
 
 use super::{CachedRun, SimulationProgress};
 
@@ -60,7 +60,7 @@ impl CachedRun {
     /// Makes the narration say how this run differs from `previous`, if it is the user's edit of a narrated story.
     pub(super) fn narrate_edit_of(&mut self, previous: &Rc<RefCell<CachedRun>>) {
         let borrowed = previous.borrow();
-        let is_narrated = scene::is_told(borrowed.run.as_ref(), &borrowed.index);
+        let is_narrated = narration::is_narrated(borrowed.run.as_ref(), &borrowed.index);
         if let Some(original) = &borrowed.original
             && original.changed_by == ChangedBy::Reader
         {

@@ -11,13 +11,14 @@ use std::mem;
 use std::rc::Rc;
 use std::sync::Arc;
 
+use narration::RunSummary;
 use replication::fixes;
 use replication::primitives::time::SimTime;
 use replication::promise::{Promise, State};
 use replication::run::{self, End, Run};
 use replication::scenario::Scenario;
+use scene::SceneIndex;
 use scene::timeline::Marker;
-use scene::{RunSummary, SceneIndex};
 
 use crate::episode::{Episode, is_legacy_round};
 use crate::violations::{violation_count_until, violation_time};
@@ -101,7 +102,7 @@ impl CachedRun {
         let old = mem::replace(self, CachedRun::of(run));
         self.original = old.original;
         // The captions come from the URL, and not from the run.
-        self.index.captions = old.index.captions;
+        self.index.captions.clone_from(&old.index.captions);
 
         if let Some(original) = &mut self.original {
             original.reopen();
@@ -195,20 +196,21 @@ impl CachedRun {
         if is_legacy_round(run.scenario()) {
             let violations = run.violations();
             let mut later = violation_count_until(run, after)..violations.len();
-            let next = later.find(|index| scene::is_about(run, violations[*index].promise))?;
+            let next =
+                later.find(|index| run_index::is_relevant(run, violations[*index].promise))?;
             return Some(violation_time(run, next));
         }
-        if self.episode.is_some() || scene::SceneOptions::of(run.scenario()).steady_clock {
+        if self.episode.is_some() || run_index::DisplayOptions::of(run.scenario()).steady_clock {
             return None;
         }
-        scene::told_breaks(run)
+        run_index::first_relevant_violations(run)
             .map(|violation| run.records()[violation.at.index()].at)
             .find(|at| *at > after)
     }
 
     /// The time of the next line of narration in the simulated part of the run.
     pub(crate) fn next_narration(&self, after: SimTime) -> Option<SimTime> {
-        scene::told_lines(self.run.as_ref(), &self.index)
+        narration::timed_lines(self.run.as_ref(), &self.index)
             .into_iter()
             .map(|(at, _)| at)
             .filter(|at| *at > after)

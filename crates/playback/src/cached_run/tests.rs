@@ -2,10 +2,10 @@ use std::cell::Cell;
 
 use replication::scenario::NarrationEvent;
 use serde_json::{Value as Json, json};
-use trials::shipped;
+use test_support::shipped;
 
 use super::*;
-use controls::edit::story::without_narration;
+use app_logic::edit::story::without_narration;
 
 fn cached(name: &str) -> CachedRun {
     let scenario = shipped::one(name);
@@ -51,7 +51,7 @@ fn simulating_ahead_finds_future_violations() {
         .next_violation_stop(SimTime::ZERO)
         .expect("a promise is broken in this story");
     assert!(cached.next_violation_stop(at).is_none_or(|next| next > at));
-    let violated = scene::first_breaks(cached.run.as_ref())
+    let violated = run_index::first_violations(cached.run.as_ref())
         .next()
         .unwrap()
         .promise;
@@ -90,7 +90,7 @@ fn narration_after_edits(name: &str, changes: &[(&str, Json)]) -> Vec<String> {
     );
     cached.seek(SimTime(u64::MAX));
     if cached.needs_luck_check() {
-        let lines = scene::all_lines(cached.run.as_ref(), &cached.index);
+        let lines = narration::all_lines(cached.run.as_ref(), &cached.index);
         let end = lines.last().expect("a story has an end");
         assert!(
             end.starts_with("This run keeps ") && !end.contains("We ran"),
@@ -103,7 +103,7 @@ fn narration_after_edits(name: &str, changes: &[(&str, Json)]) -> Vec<String> {
         cached.set_luck_check_results(attempt.sample().clone());
         assert!(!cached.needs_luck_check());
     }
-    let lines = scene::all_lines(cached.run.as_ref(), &cached.index);
+    let lines = narration::all_lines(cached.run.as_ref(), &cached.index);
     lines.into_iter().map(str::to_owned).collect()
 }
 
@@ -248,7 +248,7 @@ fn edit_from_a_url_is_not_attributed_to_the_user() {
     cached.narrate_changes_from(run::open(story.clone(), story.seed));
     cached.simulate_ahead(f64::INFINITY, &clock());
     assert_eq!(
-        scene::all_lines(cached.run.as_ref(), &cached.index),
+        narration::all_lines(cached.run.as_ref(), &cached.index),
         [
             "What is different here: reads go to the leader.",
             "Alice sees $40.",
@@ -268,7 +268,7 @@ fn edited_story_pauses_only_for_promises_that_it_is_about() {
         cached
     };
     let sticky = edited("vanishing-comment", &[("/reads/policy", json!("sticky"))]);
-    let mut violations = scene::first_breaks(sticky.run.as_ref());
+    let mut violations = run_index::first_violations(sticky.run.as_ref());
     assert!(violations.any(|violation| violation.promise == Promise::Linearizable));
     assert!(sticky.next_violation_stop(SimTime::ZERO).is_none());
     // But playback does pause for a violation that the edit causes.
@@ -284,5 +284,5 @@ fn unrelated_story_is_not_treated_as_an_edit() {
     let other = without_narration(&shipped::one("vanishing-comment")).unwrap();
     let mut cached = CachedRun::replacing(&Rc::new(cached.into()), run::open(Arc::new(other), 1));
     cached.seek(SimTime(u64::MAX));
-    assert!(!scene::is_told(cached.run.as_ref(), &cached.index));
+    assert!(!narration::is_narrated(cached.run.as_ref(), &cached.index));
 }

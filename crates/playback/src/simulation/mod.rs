@@ -135,7 +135,7 @@ impl Simulation {
 
     /// Whether the run is the playground's live traffic, which plays at a constant rate and without stops.
     pub fn is_live_traffic(&self) -> bool {
-        self.with(|run, _| scene::SceneOptions::of(run.scenario()).steady_clock)
+        self.with(|run, _| run_index::DisplayOptions::of(run.scenario()).steady_clock)
     }
 
     /// The results of `f` for the first run, and for the second run if there is one.

@@ -1,9 +1,10 @@
 //! The second run of a side-by-side comparison: where it diverges from the first, and how its time maps to the cursor.
 
+use narration::Course;
 use replication::primitives::time::SimTime;
 use replication::run::Run;
+use scene::SceneIndex;
 use scene::timeline::{Alignment, Pacing};
-use scene::{Course, SceneIndex};
 
 use super::Simulation;
 use crate::cached_run::SimulationProgress;
@@ -109,7 +110,7 @@ impl Simulation {
         {
             return Some(cached.result.clone());
         }
-        let result = scene::course(
+        let result = narration::course(
             (first.run.as_ref(), &first.index),
             (second.run.as_ref(), &second.index),
         );

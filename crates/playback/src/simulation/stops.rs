@@ -83,7 +83,7 @@ impl Simulation {
     /// The screen time from the cursor to the next pause, or else to the end. `None` if neither is simulated yet, or if the
     /// run has no narration.
     pub fn screen_ms_to_next_stop(&self) -> Option<f64> {
-        if !self.with(scene::is_told) {
+        if !self.with(|run, index| narration::is_narrated(run, index)) {
             return None;
         }
         let now = self.now();
@@ -140,10 +140,10 @@ impl Simulation {
     /// the start, lines of narration, first violations and the end.
     pub fn adjacent_lecture_stops(&self) -> Adjacent<SimTime> {
         let now = self.now();
-        let mut stops = self.with(scene::beats);
-        if let Some(of_second) = self.with_second_run(scene::beats) {
+        let mut stops = self.with(|run, index| narration::beats(run, index));
+        if let Some(of_second) = self.with_second_run(|run, index| narration::beats(run, index)) {
             let of_second = of_second.into_iter().map(|at| self.to_cursor_time(at));
-            stops = scene::beats_of_both(stops, self.divergence_time(), of_second.collect());
+            stops = narration::beats_of_both(stops, self.divergence_time(), of_second.collect());
             // The merge drops moments that are close to one of the first run, but the end must stay.
             if self.is_fully_simulated() {
                 stops.push(SimTime(self.length_us()));

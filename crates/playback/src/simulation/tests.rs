@@ -1,12 +1,12 @@
 use std::sync::Arc;
 
+use narration::compare;
 use replication::promise::{Promise, State};
 use replication::run;
 use replication::trace::Kind;
-use scene::narration::compare;
 use scene::timeline::hop_us;
 use serde_json::json;
-use trials::shipped;
+use test_support::shipped;
 
 use super::*;
 use crate::state::StopReason;

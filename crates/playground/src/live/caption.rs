@@ -1,13 +1,13 @@
 //! The sentences above flowing traffic: the words for a [`Headline`], and its reason.
 
+use narration::quantity::wait_words;
+use narration::{Caption, news};
 use playback::episode::ALICE;
 use replication::promise::Promise;
 use replication::run::Run;
 use replication::scenario::{Ack, MemberWait, ProtocolKind, Scenario};
 use replication::trace::Kind;
-use scene::narration::news;
-use scene::quantity::wait_words;
-use scene::{Caption, SceneIndex};
+use scene::SceneIndex;
 use text::language::sentences;
 use text::{tr, trn};
 

@@ -2,7 +2,7 @@
 
 use replication::promise::Promise;
 use replication::run::Run;
-use scene::stage::traffic::Harm;
+use scene::traffic::Harm;
 use text::tr;
 
 use super::{LiveRates, Outlook, lane_of};

@@ -3,7 +3,7 @@
 //! Nothing is staged: no message is delayed and no read is routed. The traffic is a sequence of rounds with consecutive
 //! seeds. Each begins with a warm-up that is not played, so the picture is never empty.
 //!
-//! There is a *card* for each promise of [`scene::PICTURED`]: read-your-writes, monotonic reads and consistent prefix. One of them is
+//! There is a *card* for each promise of [`run_index::PICTURED`]: read-your-writes, monotonic reads and consistent prefix. One of them is
 //! *chosen*: the picture, the headline and the table of modes are about that. A *lane* is the index of one of these, after the URL
 //! parameter `lanes` that lists the cards. A read is *stale* if it misses a write that was acknowledged before it began, whoever
 //! wrote that.
@@ -21,10 +21,11 @@ mod tolerance;
 
 use replication::primitives::time::SimTime;
 use replication::promise::Promise;
-use scene::PICTURED;
-use scene::stage::traffic::SPAN_US;
+use run_index::READ_PROMISES;
+use scene::traffic::SPAN_US;
 
 use crate::Playground;
+
 pub use caption::caption;
 pub use cards::cards;
 pub use chart::{ChartDrawing, Measure, RateChart};
@@ -53,7 +54,7 @@ pub(crate) const REPEATED_FAULTS: SimTime = SimTime(WARM_UP.0 + 1_200_000);
 /// # Panics
 /// If it has no card.
 pub fn lane_of(promise: Promise) -> usize {
-    let lane = PICTURED.iter().position(|other| *other == promise);
+    let lane = READ_PROMISES.iter().position(|other| *other == promise);
     lane.expect("the promise has a card")
 }
 

@@ -4,7 +4,7 @@ use playback::violations::violation_time;
 use replication::primitives::time::SimTime;
 use replication::promise::Promise;
 use replication::run::Run;
-use scene::stage::traffic::is_drawn_read;
+use scene::traffic::is_drawn_read;
 
 use super::{FIRST_IN_SIGHT, LiveRates, lane_of};
 use crate::{Activity, Status};

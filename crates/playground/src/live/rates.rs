@@ -10,8 +10,8 @@ use replication::primitives::time::SimTime;
 use replication::promise::Promise;
 use replication::run::Run;
 use replication::trace::{Kind, Record};
-use scene::PICTURED;
-use scene::stage::traffic::{draws_requests, reader_of};
+use run_index::READ_PROMISES;
+use scene::traffic::{draws_requests, reader_of};
 use serde::{Deserialize, Serialize};
 
 use super::{Request, RequestResult, Requests};
@@ -67,7 +67,7 @@ impl LiveRates {
             let round = run.scenario();
             if rates.runs == 0 {
                 rates.guaranteed =
-                    PICTURED.map(|promise| is_guaranteed(round, promise, reader_of(promise)));
+                    READ_PROMISES.map(|promise| is_guaranteed(round, promise, reader_of(promise)));
                 rates.is_never_stale = is_never_stale(round, ALICE) && is_never_stale(round, CAROL);
                 rates.is_durable = is_guaranteed(round, Promise::NoAckedWriteLost, ALICE);
             }
@@ -141,7 +141,7 @@ impl LiveRates {
     }
 
     pub(crate) fn breaking_seed(&self, promise: Promise) -> Option<u32> {
-        self.breaking_seeds[PICTURED.iter().position(|other| *other == promise)?]
+        self.breaking_seeds[READ_PROMISES.iter().position(|other| *other == promise)?]
     }
 
     /// Adds the rounds of the same settings under lower seeds.
@@ -149,7 +149,7 @@ impl LiveRates {
         self.runs += earlier.runs;
         self.runs_with_loss += earlier.runs_with_loss;
         self.stale.add(earlier.stale);
-        for lane in 0..PICTURED.len() {
+        for lane in 0..READ_PROMISES.len() {
             self.lanes[lane].add(earlier.lanes[lane]);
             self.breaking_seeds[lane] = earlier.breaking_seeds[lane].or(self.breaking_seeds[lane]);
         }
@@ -198,7 +198,7 @@ impl LiveRates {
         }
         self.read_waits.add(read.end.0 - read.start.0);
         self.stale.count(is_stale);
-        for lane in 0..PICTURED.len() {
+        for lane in 0..READ_PROMISES.len() {
             let Some(result) = read.result(lane) else {
                 continue;
             };

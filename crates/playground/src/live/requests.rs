@@ -1,12 +1,13 @@
 //! Each request of a round, with the monitors' verdicts on it.
 
 use replication::primitives::ids::OpId;
+use replication::primitives::ordered::sort_by_key;
 use replication::primitives::time::SimTime;
 use replication::promise::Promise;
 use replication::run::Run;
-use replication::trace::{Action, Kind, Outcome};
-use scene::PICTURED;
-use scene::stage::traffic::{draws_requests, reader_of};
+use replication::trace::{Kind, Outcome};
+use run_index::{READ_PROMISES, RequestIndex};
+use scene::traffic::{draws_requests, reader_of};
 
 /// The requests of one round.
 #[derive(Debug, Default)]
@@ -51,8 +52,8 @@ impl Request {
     /// The verdict on it under a promise of [`PICTURED`]. `None` if it can't test that, or if that promise's picture leaves it out.
     pub fn result(&self, lane: usize) -> Option<RequestResult> {
         let tests = !self.is_write
-            && self.op.client == reader_of(PICTURED[lane])
-            && (self.follows_own_write || PICTURED[lane] != Promise::ReadYourWrites);
+            && self.op.client == reader_of(READ_PROMISES[lane])
+            && (self.follows_own_write || READ_PROMISES[lane] != Promise::ReadYourWrites);
         tests.then(|| match self.violations[lane] {
             _ if self.has_failed => RequestResult::Failed,
             Some(index) => RequestResult::Wrong(index),
@@ -71,40 +72,32 @@ impl Requests {
 
     /// Those of a run, as far as it is known.
     pub fn of(run: &dyn Run) -> Requests {
-        let (mut requests, mut pending, mut writers) =
-            (Requests::default(), Vec::<Request>::new(), Vec::new());
-        for record in run.records() {
-            match record.kind {
-                Kind::Invoked { op, action } => pending.push(Request {
-                    op,
-                    is_write: matches!(action, Action::Write { .. }),
-                    start: record.at,
-                    end: record.at,
-                    has_failed: false,
-                    follows_own_write: writers.contains(&op.client),
-                    violations: [None; 3],
+        let index = RequestIndex::new(run.records());
+        let mut ended = Vec::from_iter(
+            (index.all().iter()).filter_map(|request| Some((request, request.end?))),
+        );
+        sort_by_key(&mut ended, |(_, end)| (0, end.seq.0.into()));
+        let mut requests = Requests::default();
+        for (request, end) in ended {
+            let mut earlier = index.newest_first(request.op.client, request.invoked.index());
+            requests.ended.push(Request {
+                op: request.op,
+                is_write: request.is_write(),
+                start: SimTime(request.start_us),
+                end: SimTime(end.at_us),
+                has_failed: end.has_failed(),
+                follows_own_write: earlier.any(|earlier| {
+                    let end = earlier.end_within(request.invoked.index());
+                    end.is_some_and(|end| matches!(end.outcome, Outcome::Written { .. }))
                 }),
-                Kind::Ended { op, outcome }
-                    if let Some(index) = pending.iter().position(|request| request.op == op) =>
-                {
-                    let is_written = matches!(outcome, Outcome::Written { .. });
-                    if is_written && !writers.contains(&op.client) {
-                        writers.push(op.client);
-                    }
-                    requests.ended.push(Request {
-                        end: record.at,
-                        has_failed: !is_written && outcome != Outcome::Answered,
-                        ..pending.swap_remove(index)
-                    });
-                }
-                _ => {}
-            }
+                violations: [None; 3],
+            });
         }
         for (index, violation) in run.violations().iter().enumerate() {
             let record = run.records()[violation.at.index()];
             if violation.promise == Promise::NoAckedWriteLost {
                 requests.losses.push(record.at);
-            } else if let Some(lane) = PICTURED
+            } else if let Some(lane) = READ_PROMISES
                 .iter()
                 .position(|promise| *promise == violation.promise)
                 && let Kind::Saw { op, .. } = record.kind

@@ -1,7 +1,7 @@
 //! What matters most about some rates, and how the tables of modes say it.
 
+use narration::quantity::wait_words;
 use replication::promise::Promise;
-use scene::quantity::wait_words;
 use text::tr;
 
 use super::LiveRates;

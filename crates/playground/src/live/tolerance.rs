@@ -4,10 +4,10 @@
 
 use std::sync::Arc;
 
+use narration::quantity::wait_words;
 use replication::primitives::ids::{NodeId, Place};
 use replication::scenario::{ProtocolKind, Scenario};
 use replication::trace::{Kind, Outcome};
-use scene::quantity::wait_words;
 use text::language::sentences;
 use text::{tr, trn};
 

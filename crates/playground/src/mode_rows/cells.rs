@@ -1,7 +1,7 @@
 //! Words the cells of the table of modes.
 
+use narration::quantity::wait_words;
 use scene::Tone;
-use scene::quantity::wait_words;
 use text::tr;
 
 use super::Question;

@@ -1,5 +1,7 @@
 //! The caption of a film: what is about to happen, and in the end its result.
 
+use narration::retold::answer as compare_outcomes;
+use narration::{Caption, news};
 use playback::episode::{Episode, is_legacy_round, user_action_times};
 use playback::simulation::Simulation;
 use playback::violations::violation_at_cursor;
@@ -7,9 +9,7 @@ use replication::primitives::ids::OpId;
 use replication::run::Run;
 use replication::scenario::PlaygroundScene as Scene;
 use replication::trace::{Action, Kind};
-use scene::narration::news;
-use scene::narration::retold::answer as compare_outcomes;
-use scene::{Caption, FailoverStep};
+use run_index::FailoverStep;
 use text::language::sentences;
 use text::tr;
 

@@ -5,7 +5,7 @@ use playback::lamps::{lamp, reading_clients};
 use replication::guarantees::is_guaranteed;
 use replication::promise::Promise;
 use replication::run::Run;
-use scene::PICTURED;
+use run_index::READ_PROMISES;
 use text::tr;
 
 use crate::{Activity, Card, Film, Standing};
@@ -20,7 +20,7 @@ pub fn cards(run: Option<&dyn Run>) -> [Card; 3] {
     let has_situation = run
         .and_then(Episode::of)
         .is_some_and(|episode| !episode.is_brief());
-    PICTURED.map(|promise| {
+    READ_PROMISES.map(|promise| {
         let standing = run.map_or(Standing::Untested, |run| standing(run, promise));
         let rate = match standing {
             Standing::Broken => tr!("broken in this run"),

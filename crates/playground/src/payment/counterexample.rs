@@ -1,12 +1,12 @@
 //! Finds a round in which a promise breaks, as close as possible to what the visitor has set.
 
+use narration::quantity::listed;
 use playback::episode::Episode;
 use playback::violations::violation_at;
 use replication::guarantees::is_guaranteed;
 use replication::primitives::ids::ClientId;
 use replication::promise::Promise;
 use replication::scenario::{Ack, PlaygroundScene, ProtocolKind, Scenario};
-use scene::quantity::listed;
 use text::tr;
 
 use crate::{Mode, Parameter, Playground, Setup};

@@ -1,8 +1,8 @@
 //! The caption of a film during the steps of a failover.
 
+use narration::{Caption, activity, news};
 use replication::scenario::Promotion;
-use scene::narration::{activity, news};
-use scene::{Caption, FailoverOutcome, FailoverPhase, FailoverStep};
+use run_index::{FailoverOutcome, FailoverPhase, FailoverStep};
 use text::tr;
 
 use crate::caption::Narrator;

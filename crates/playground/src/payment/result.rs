@@ -1,5 +1,6 @@
 //! The result of one payment: how it has ended, and how long the writer has waited.
 
+use narration::quantity::wait_words;
 use playback::episode::{Episode, FinishedOperation, SECOND_PAYMENT};
 use playback::violations::violation_at;
 use replication::guarantees::is_guaranteed;
@@ -8,7 +9,6 @@ use replication::promise::Promise;
 use replication::run::Run;
 use replication::scenario::PlaygroundScene;
 use replication::trace::{Action, Kind, Outcome};
-use scene::quantity::wait_words;
 use serde::{Deserialize, Serialize};
 use text::tr;
 

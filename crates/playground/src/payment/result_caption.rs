@@ -1,5 +1,7 @@
 //! The caption at the end of a film: the result, and its cause.
 
+use narration::quantity::wait_words;
+use narration::{Caption, news};
 use playback::episode::{Episode, FinishedOperation, user_action_times};
 use replication::measure::outage::Outages;
 use replication::primitives::ids::OpId;
@@ -7,9 +9,6 @@ use replication::promise::Promise;
 use replication::run::Run;
 use replication::scenario::{PlaygroundScene as Scene, Winner};
 use replication::trace::{Kind, MessageKind, Outcome};
-use scene::Caption;
-use scene::narration::news;
-use scene::quantity::wait_words;
 use text::language::sentences;
 use text::{tr, trn};
 

@@ -53,9 +53,10 @@ pub(super) fn with_timed_reads(
         ),
         Film::Chat => time_chat(&with_late_question(round, held_ms)?, None),
         Film::TwoReads if is_arranged => {
-            let late = match leader_is_late {
-                true => vec![LEADER],
-                false => last_copies(round, BOB),
+            let late = if leader_is_late {
+                vec![LEADER]
+            } else {
+                last_copies(round, BOB)
             };
             time_two_reads(&with_late_write(round, PAYMENT, &late, held_ms)?)
         }

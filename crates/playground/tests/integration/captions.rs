@@ -1,9 +1,9 @@
 //! Tests that the caption is true of its frame.
 
+use narration::Caption;
 use playback::episode::FinishedOperation;
 use playback::simulation::Simulation;
 use playback::violations::violation_at_cursor;
-use scene::Caption;
 use scene::timeline::{Strip, StripSource};
 
 use super::*;
@@ -26,7 +26,7 @@ pub(super) fn said(simulation: &Simulation) -> Caption {
 /// What the stage calls a copy at first.
 fn called(round: &Scenario, copy: usize) -> String {
     watch(round, SimTime::ZERO)
-        .with(|run, index| scene::stage_names(run, index).nodes[copy].clone())
+        .with(|run, index| narration::stage_names(run, index).nodes[copy].clone())
 }
 
 #[test]
@@ -58,7 +58,7 @@ fn no_copy_is_said_to_lack_a_write_that_it_has() {
             }
             simulation.seek(violation_time(run.as_ref(), number));
             let text = said(&simulation).text;
-            let (_, copy) = scene::stale_answers(run.as_ref(), violation)
+            let (_, copy) = run_index::stale_answers(run.as_ref(), violation)
                 .next()
                 .expect("a copy");
             let (has_it, shows_old) = simulation.with(|run, _| {

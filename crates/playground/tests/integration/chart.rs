@@ -1,8 +1,8 @@
 //! The chart of "How often" in live traffic, against the lanes and the facts.
 
+use narration::quantity::wait_words;
 use playground::live::{Measure, RateChart};
 use scene::Form;
-use scene::quantity::wait_words;
 
 use super::live::live;
 use super::*;

@@ -3,7 +3,7 @@
 use playback::episode::{BOB, CAROL};
 use playground::live::{Requests, Tolerance};
 use replication::scenario::presets::presets;
-use trials::sweep;
+use test_support::sweep;
 
 use super::live::live;
 use super::*;

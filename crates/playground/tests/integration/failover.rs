@@ -2,8 +2,8 @@
 
 use playground::live::Requests;
 use replication::primitives::ids::{NodeId, Position};
-use scene::{FailoverOutcome, FailoverPhase, FailoverStep};
-use trials::sweep;
+use run_index::{FailoverOutcome, FailoverPhase, FailoverStep};
+use test_support::sweep;
 
 use super::captions::{said, watch};
 use super::live::live;

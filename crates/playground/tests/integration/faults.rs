@@ -46,7 +46,7 @@ fn cutting_the_link_of_a_crashed_follower_repairs_nothing() {
 
 #[test]
 fn a_fault_lasts_exactly_until_its_own_repair_in_any_order() {
-    trials::try_all(400, |case, random| {
+    test_support::try_all(400, |case, random| {
         let (mut actions, mut expected) = (Vec::new(), BTreeSet::new());
         for step in 1..=random.between(1, 8) {
             let one = random.below(3) as u8;

@@ -34,7 +34,7 @@ fn every_scene_has_the_same_coordinator_and_network() {
 #[test]
 fn both_activities_wait_as_long_within_a_fifth() {
     let all = (2..=12).flat_map(|n| (1..=n).flat_map(move |w| (1..=n).map(move |r| (n, w, r))));
-    for (n, w, r) in trials::sweep(all) {
+    for (n, w, r) in test_support::sweep(all) {
         let playground = quorums(n, w, r);
         let (payment, traffic) = (
             PaymentRates::measure(&playground.with_seed(0), SEEDS),

@@ -4,7 +4,7 @@ use playground::live::{LiveRates, RequestResult, Requests, WARM_UP};
 use replication::guarantees::is_guaranteed;
 use replication::primitives::ids::{Change, Value};
 use replication::trace::{Action, Kind, Outcome};
-use trials::sweep;
+use test_support::sweep;
 
 use super::*;
 

@@ -27,7 +27,7 @@ mod situations;
 mod status;
 mod traffic_picture;
 
-use controls::links::address::{self, Address};
+use app_logic::links::address::{self, Address};
 use playback::episode::ROUND_START;
 use playback::lamps::{DEFAULT_PROMISES, lamps};
 use playback::violations::violation_time;
@@ -161,7 +161,7 @@ fn each_position_of_each_slider_reaches_the_run() {
 #[test]
 fn each_lamp_has_a_case_in_the_same_mode_unless_there_is_a_reason() {
     let all = setups().flat_map(|setup| [setup, setup.with_slider(Parameter::Lag, 0)]);
-    for setup in trials::sweep(all).chain(Mode::ALL.map(|mode| Setup::USUAL.in_mode(mode))) {
+    for setup in test_support::sweep(all).chain(Mode::ALL.map(|mode| Setup::USUAL.in_mode(mode))) {
         for promise in DEFAULT_PROMISES {
             let mode = value(setup).breaking(promise).map(|case| case.setup.mode);
             assert_eq!(
@@ -225,7 +225,7 @@ fn a_bad_parameter_is_refused_with_what_is_allowed() {
 #[test]
 fn what_is_possible_can_be_arranged_without_moving_a_slider() {
     let all = (2..=12).flat_map(|n| (1..=n).map(move |w| (n, w)));
-    for (n, w) in trials::sweep(all).chain([(10, 5)]) {
+    for (n, w) in test_support::sweep(all).chain([(10, 5)]) {
         let led = Setup::USUAL
             .with_slider(Parameter::Copies, n)
             .with_slider(Parameter::Write, w);

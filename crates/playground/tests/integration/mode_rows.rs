@@ -252,7 +252,7 @@ fn each_cell_agrees_with_runs_of_its_mode_and_situation() {
         }
     }
     let mut words = Vec::new();
-    for settings in trials::sweep(all) {
+    for settings in test_support::sweep(all) {
         let settings = settings.with_seed(0);
         for situation in [Situation::NothingFails, Situation::NetworkSplits] {
             let row = check_row(&settings.payment_in(situation));
@@ -266,11 +266,11 @@ fn each_cell_agrees_with_runs_of_its_mode_and_situation() {
             .count()
     };
     assert!(
-        trials::exceeds(count(["safe", "goes on"]), 100),
+        test_support::exceeds(count(["safe", "goes on"]), 100),
         "{words:?}"
     );
     assert!(
-        trials::exceeds(count(["data lost", "blocks"]), 100),
+        test_support::exceeds(count(["data lost", "blocks"]), 100),
         "{words:?}"
     );
 }

@@ -3,7 +3,7 @@
 use replication::fixes::{Finding, Fix, FixSearch};
 use replication::promise::Promise;
 use scene::SceneIndex;
-use trials::shipped;
+use test_support::shipped;
 
 use super::*;
 
@@ -78,7 +78,7 @@ fn the_whole_search_finds_nothing_better_than_the_offered_fix() {
         ("leader-crash-async", Promise::NoAckedWriteLost),
         ("quorum-no-overlap", Promise::ReadYourWrites),
     ];
-    for (story, promise) in trials::sweep(stories) {
+    for (story, promise) in test_support::sweep(stories) {
         let fix = offered(story, promise).expect(story);
         let scenario = shipped::one(story);
         let mut search = FixSearch::new(&scenario, scenario.seed, promise);
@@ -138,7 +138,7 @@ fn the_whole_search_confirms_each_kind_of_offer_in_the_playground() {
         ("whatif=leader-crashes", NoAckedWriteLost),
     ];
     // A search in traffic takes long.
-    let lanes = trials::sweep([ReadYourWrites, MonotonicReads, ConsistentPrefix]);
+    let lanes = test_support::sweep([ReadYourWrites, MonotonicReads, ConsistentPrefix]);
     cases.extend(lanes.map(|promise| ("whatif=live", promise)));
     let mut compared = 0;
     for &(link, promise) in &cases {
@@ -173,7 +173,7 @@ fn live_traffic_offers_the_textbook_fix_with_its_price() {
     ] {
         let playground = super::live::live(link);
         let run = run::open(Arc::new(playground.scenario()), playground.seed);
-        for promise in scene::PICTURED {
+        for promise in run_index::READ_PROMISES {
             let fix = fix_for(Some(&playground), run.as_ref(), promise);
             let fixed = fix.as_ref().map(|fix| playground.with_fix(fix).unwrap());
             let labels = fixed.map(|fixed| fixed.labels(|_, _| String::new()));

@@ -4,7 +4,7 @@ use playback::episode::ALICE;
 use playground::live::{LiveRates, Tolerance};
 use replication::scenario::presets::presets;
 use replication::trace::{Action, Outcome};
-use trials::sweep;
+use test_support::sweep;
 
 use super::live::{live, rates};
 use super::*;

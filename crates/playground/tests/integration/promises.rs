@@ -6,7 +6,7 @@ use replication::primitives::ids::Value;
 use replication::protocol::write_wait::write_quorum;
 use replication::scenario::presets::presets;
 use replication::scenario::{AckWhen, MemberWait};
-use trials::Random;
+use test_support::Random;
 
 use super::*;
 
@@ -88,7 +88,8 @@ fn each_preset_is_in_force_and_has_its_w() {
             preset.id
         );
         assert!(
-            controls::editing::presets::unchanged_preset(&value.scenario().document).as_ref()
+            app_logic::scenario_changes::presets::unchanged_preset(&value.scenario().document)
+                .as_ref()
                 == Some(&preset),
             "{}",
             preset.id
@@ -112,7 +113,7 @@ fn so_have_random_settings() {
         "/protocol/conflicts": ["siblings", "refuse", "merge"],
         "/network/jitter": [2, 6],
     });
-    for seed in trials::sweep(0..600) {
+    for seed in test_support::sweep(0..600) {
         let mut random = Random::of(seed);
         let setup = Setup::USUAL
             .with_slider(Parameter::Copies, random.between(2, 5))

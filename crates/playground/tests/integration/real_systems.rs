@@ -4,7 +4,7 @@ use playback::episode::ALICE;
 use playground::live::LiveRates;
 use replication::guarantees::{is_guaranteed, is_never_stale};
 use replication::scenario::presets::presets;
-use trials::sweep;
+use test_support::sweep;
 
 use super::live::{live, rates};
 use super::*;

@@ -32,7 +32,7 @@ fn screen(parameters: &str, cache: &mut RateCache) -> String {
         cache.add(&batch, rates);
     }
     let rates = cache.live(&playground.next_round()).unwrap();
-    let scene::Caption { headline, text } = caption(status, all, (run.as_ref(), &index), cache);
+    let narration::Caption { headline, text } = caption(status, all, (run.as_ref(), &index), cache);
     let summary = rates.summary(playground);
     let cards = cards(status, all, run.as_ref(), cache, &[]);
     let cards = Vec::from_iter(

@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use narration::Caption;
 use playback::episode::{ALICE, BOB};
 use playground::ModeRows;
 use playground::live::{FIRST_IN_SIGHT, Finding, Headline, LiveRates, Outlook};
@@ -9,9 +10,10 @@ use replication::primitives::ids::{ClientId, NodeId, OpId};
 use replication::scenario::ProtocolKind;
 use replication::scenario::presets::presets;
 use replication::trace::{Action, Outcome, Record};
-use scene::stage::traffic::is_drawn_read;
-use scene::{Caption, CopyRole, PICTURED, SceneIndex, Vacancy};
-use trials::Random;
+use run_index::{CopyRole, READ_PROMISES, Vacancy};
+use scene::SceneIndex;
+use scene::traffic::is_drawn_read;
+use test_support::Random;
 
 use super::captions::{said, watch};
 use super::live::live;
@@ -158,7 +160,7 @@ fn check_leaders(status: &Status, trace: &Trace, run: &dyn Run, index: &SceneInd
         _ => Some(Vacancy::Partial),
     };
     assert_eq!(status.leadership.vacancy, vacancy);
-    let names = scene::stage_names(run, index);
+    let names = narration::stage_names(run, index);
     for (node, role) in (0..).map(NodeId).zip(&status.leadership.roles) {
         let led = leaders.iter().filter(|it| **it == Some(node)).count();
         let believes = trace.terms.keys().any(|(_, leader)| *leader == node);
@@ -256,7 +258,7 @@ fn check_cards(cards: &[Card], trace: &Trace, run: &dyn Run) {
 #[test]
 fn each_claim_agrees_with_the_trace_up_to_the_cursor() {
     let mut kinds = BTreeSet::new();
-    for seed in trials::sweep(0..200) {
+    for seed in test_support::sweep(0..200) {
         let mut random = Random::of(seed << 16);
         let playground = random_traffic(&mut random);
         let (mut run, mut index) = (playground.run(), SceneIndex::new());
@@ -279,7 +281,7 @@ fn each_claim_agrees_with_the_trace_up_to_the_cursor() {
             }
             let rates = cache.live(&status.settings).unwrap();
             let selection = Selection {
-                promise: Some(PICTURED[random.below(3) as usize]),
+                promise: Some(READ_PROMISES[random.below(3) as usize]),
                 ..Selection::default()
             };
             let cards = playground::live::cards(&status, &selection, run, &cache, &[]);
@@ -362,5 +364,5 @@ fn a_picture_without_bob_does_not_name_him() {
                 == Headline::WriteWaits(BOB)
         })
     };
-    assert_eq!(PICTURED.map(names_bob), [false, true, true]);
+    assert_eq!(READ_PROMISES.map(names_bob), [false, true, true]);
 }

@@ -3,10 +3,11 @@
 use replication::primitives::ids::{ClientId, KeyId, NodeId, Place, Value, covers};
 use replication::scenario::presets::presets;
 use replication::trace::{Action, Outcome, Record};
-use scene::picture::geometry::{Point, Rect};
-use scene::stage::traffic::{About, Mark, Picture, SPAN_US, Traffic, View, reader_of};
-use scene::{Form, PICTURED, SceneIndex, Shape};
-use trials::{Random, try_all};
+use run_index::READ_PROMISES;
+use scene::shapes::geometry::{Point, Rect};
+use scene::traffic::{About, Mark, Picture, SPAN_US, Traffic, View, reader_of};
+use scene::{Form, SceneIndex, Shape};
+use test_support::{Random, try_all};
 
 use super::live::live;
 use super::*;
@@ -201,9 +202,10 @@ impl Drawn<'_> {
             else {
                 panic!("{sent:?} in {case}")
             };
-            let (place, at) = match has(&mark.shape, "hop") {
-                true => (from, sent.at),
-                false => (to, arrives.expect(case)),
+            let (place, at) = if has(&mark.shape, "hop") {
+                (from, sent.at)
+            } else {
+                (to, arrives.expect(case))
             };
             // A proxy has no row, and works for a client. An arrow ends at the edge of a client's bar.
             let place = layout
@@ -525,7 +527,7 @@ fn each_mark_is_true_to_the_trace_and_none_depends_on_what_follows_the_cursor() 
                 samples.push((growing.now(), stale_keys(growing.as_ref())));
             }
             let (at, size) = (growing.now(), SIZES[random.below(3) as usize]);
-            let promise = PICTURED[moment % PICTURED.len()];
+            let promise = READ_PROMISES[moment % READ_PROMISES.len()];
             let view = View::of(promise, size);
             let case = &format!("{settings} at {at:?}, {view:?}");
             whole.seek(at);
@@ -562,7 +564,7 @@ fn each_mark_is_true_to_the_trace_and_none_depends_on_what_follows_the_cursor() 
         counts
             .iter()
             .zip(least)
-            .all(|(count, least)| trials::exceeds(*count, least)),
+            .all(|(count, least)| test_support::exceeds(*count, least)),
         "{counts:?}"
     );
 }

@@ -46,9 +46,10 @@ impl CopyRow {
             format!("a{radius} 6 0 0 0 {width} 0"),
             format!("a{radius} 6 0 0 0 -{width} 0"),
         );
-        let (fill, edge, ink) = match is_down {
-            true => ("sunken", "wire", "ink-2"),
-            false => (hue, "panel", ink_on(hue)),
+        let (fill, edge, ink) = if is_down {
+            ("sunken", "wire", "ink-2")
+        } else {
+            (hue, "panel", ink_on(hue))
         };
         picture.shape(
             &format!("M{left} {top}v{side}{there}v-{side}{back}{there}"),

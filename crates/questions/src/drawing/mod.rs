@@ -4,9 +4,11 @@
 
 pub mod copies;
 
+use scene::Form;
+use scene::export::svg::{element, styled_markup};
+use scene::shapes::geometry::{Point, Rect};
+use scene::shapes::label::TextAnchor;
 use serde::{Serialize, Serializer};
-
-use crate::files::escaped;
 
 /// The size of every picture. So marks can come onto a question's picture, and nothing moves.
 pub const WIDTH: i32 = 360;
@@ -14,6 +16,11 @@ pub const HEIGHT: i32 = 280;
 
 const TOKENS: &str = include_str!("../../../../web/styles/tokens.css");
 const FONT: &str = "Inter, system-ui, Segoe UI, Roboto, Helvetica, Arial, sans-serif";
+
+/// Presentation attributes of SVG.
+type Style = &'static [(&'static str, &'static str)];
+
+const BOLD: Style = &[("font-weight", "600")];
 
 /// The name of a colour in [`TOKENS`].
 pub type ColourName = &'static str;
@@ -48,6 +55,7 @@ pub type Centre = (i32, i32);
 #[derive(Clone, Debug, PartialEq)]
 pub struct Illustration {
     words: String,
+    /// The markup of its shapes, from the bottom up.
     shapes: String,
 }
 
@@ -78,13 +86,21 @@ impl Illustration {
 
     /// SVG for a page that has the style sheet `tokens.css`.
     pub fn themed(&self) -> String {
-        format!(
-            "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"{WIDTH}\" height=\"{HEIGHT}\" viewBox=\"0 0 {WIDTH} {HEIGHT}\" \
-             role=\"img\" aria-label=\"{}\" font-family=\"{FONT}\" text-anchor=\"middle\" stroke-linecap=\"round\" \
-             stroke-linejoin=\"round\"><rect width=\"{WIDTH}\" height=\"{HEIGHT}\" fill=\"var(--panel)\"/>{}</svg>",
-            escaped(&self.words),
-            self.shapes
-        )
+        let (width, height) = (WIDTH.to_string(), HEIGHT.to_string());
+        let attributes = [
+            ("xmlns", "http://www.w3.org/2000/svg"),
+            ("width", &width),
+            ("height", &height),
+            ("viewBox", &format!("0 0 {width} {height}")),
+            ("role", "img"),
+            ("aria-label", &self.words),
+            ("font-family", FONT),
+            ("stroke-linecap", "round"),
+            ("stroke-linejoin", "round"),
+        ];
+        let ground = Form::Rect(Rect::new(0.0, 0.0, WIDTH.into(), HEIGHT.into()), 0.0);
+        let ground = styled_markup(ground, &[("fill", &css_colour("panel"))]);
+        element("svg", &attributes, &(ground + &self.shapes))
     }
 
     /// SVG that needs no style sheet, on white.
@@ -108,43 +124,57 @@ impl Illustration {
 
     /// Text around a point.
     pub(crate) fn text(&mut self, at: Centre, size: i32, colour: ColourName, words: &str) {
-        self.lettered(at, size, colour, "", words);
+        self.lettered((at, TextAnchor::Middle), size, colour, &[], words);
     }
 
     /// Bold text around a point.
     pub(crate) fn bold(&mut self, at: Centre, size: i32, colour: ColourName, words: &str) {
-        self.lettered(at, size, colour, " font-weight=\"600\"", words);
+        self.lettered((at, TextAnchor::Middle), size, colour, BOLD, words);
     }
 
     /// Bold text that begins at a point.
     pub(crate) fn heading(&mut self, at: Centre, words: &str) {
-        let look = " font-weight=\"600\" text-anchor=\"start\"";
-        self.lettered(at, 14, "ink", look, words);
+        self.lettered((at, TextAnchor::Start), 14, "ink", BOLD, words);
     }
 
     /// Text that begins at a point, at the left of a row.
     pub(crate) fn label(&mut self, at: Centre, words: &str) {
         let size = fitting(13, 20, words);
-        self.lettered(at, size, "ink", " text-anchor=\"start\"", words);
+        self.lettered((at, TextAnchor::Start), size, "ink", &[], words);
     }
 
-    fn lettered(&mut self, (x, y): Centre, size: i32, colour: ColourName, look: &str, words: &str) {
-        let (y, words) = (y + size * 7 / 20, escaped(words));
-        self.shapes += &format!(
-            "<text x=\"{x}\" y=\"{y}\" font-size=\"{size}\" fill=\"var(--{colour})\"{look}>{words}</text>"
-        );
+    fn lettered(
+        &mut self,
+        ((x, y), anchor): (Centre, TextAnchor),
+        size: i32,
+        colour: ColourName,
+        font: Style,
+        words: &str,
+    ) {
+        // The baseline is a little below the middle of the letters.
+        let baseline = Point::new(x.into(), (y + size * 7 / 20).into());
+        let text = Form::Text(baseline, anchor, size.into(), words.to_owned());
+        self.shapes += &styled_markup(text, &[&[("fill", &*css_colour(colour))], font].concat());
     }
 
     /// A path without a filling.
     pub(crate) fn stroke(&mut self, d: &str, colour: ColourName, line: Line) {
-        let stroke = line.attributes(colour);
-        self.shapes += &format!("<path d=\"{d}\" fill=\"none\" {stroke}/>");
+        self.outlined(Form::Path(d.to_owned()), "none", colour, line);
     }
 
     /// A filled path.
     pub(crate) fn shape(&mut self, d: &str, fill: ColourName, edge: ColourName) {
-        let stroke = Line::Thin.attributes(edge);
-        self.shapes += &format!("<path d=\"{d}\" fill=\"var(--{fill})\" {stroke}/>");
+        self.outlined(
+            Form::Path(d.to_owned()),
+            &css_colour(fill),
+            edge,
+            Line::Thin,
+        );
+    }
+
+    fn outlined(&mut self, form: Form, css_fill: &str, edge: ColourName, line: Line) {
+        let colours = [("fill", css_fill), ("stroke", &css_colour(edge))];
+        self.shapes += &styled_markup(form, &[&colours, line.style()].concat());
     }
 
     pub(crate) fn line(&mut self, from: Centre, to: Centre, colour: ColourName, line: Line) {
@@ -176,11 +206,10 @@ impl Illustration {
         edge: ColourName,
         line: Line,
     ) {
-        let ((width, height), stroke) = (size, line.attributes(edge));
+        let (width, height) = size;
         let (x, y) = (at.0 - width / 2, at.1 - height / 2);
-        self.shapes += &format!(
-            "<rect x=\"{x}\" y=\"{y}\" width=\"{width}\" height=\"{height}\" rx=\"7\" fill=\"var(--{fill})\" {stroke}/>"
-        );
+        let area = Rect::new(x.into(), y.into(), width.into(), height.into());
+        self.outlined(Form::Rect(area, 7.0), &css_colour(fill), edge, line);
     }
 
     /// Marks what is to blame. It goes below that.
@@ -207,21 +236,27 @@ impl Illustration {
 
     /// Draws something that does not matter now.
     pub(crate) fn faded(&mut self, is_faded: bool, draw: impl FnOnce(&mut Illustration)) {
-        self.shapes += if is_faded { "<g opacity=\".35\">" } else { "" };
+        let start = self.shapes.len();
         draw(self);
-        self.shapes += if is_faded { "</g>" } else { "" };
+        if is_faded {
+            let drawn = self.shapes.split_off(start);
+            self.shapes += &element("g", &[("opacity", ".35")], &drawn);
+        }
     }
 }
 
 impl Line {
-    fn attributes(self, colour: ColourName) -> String {
-        let look = match self {
-            Line::Thin => "",
-            Line::Solid => " stroke-width=\"2\"",
-            Line::Dashed => " stroke-width=\"2\" stroke-dasharray=\"4 5\"",
-        };
-        format!("stroke=\"var(--{colour})\"{look}")
+    fn style(self) -> Style {
+        match self {
+            Line::Thin => &[],
+            Line::Solid => &[("stroke-width", "2")],
+            Line::Dashed => &[("stroke-width", "2"), ("stroke-dasharray", "4 5")],
+        }
     }
+}
+
+fn css_colour(name: ColourName) -> String {
+    format!("var(--{name})")
 }
 
 impl Serialize for Illustration {

@@ -53,9 +53,10 @@ pub fn sheet(plan: &ClassPlan, variants: &[Variant], key: Key) -> String {
 /// The command line that makes these variants.
 fn command(plan: &ClassPlan, variants: &[Variant]) -> String {
     let students = variants.iter().map(|variant| &variant.student);
-    let whom = match students.eq(&numbered(variants.len())) {
-        true => format!("--count {}", variants.len()),
-        false => "--names class.csv".to_owned(),
+    let whom = if students.eq(&numbered(variants.len())) {
+        format!("--count {}", variants.len())
+    } else {
+        "--names class.csv".to_owned()
     };
     let release = ListRules::RELEASED
         .iter()

@@ -42,19 +42,19 @@ pub enum Marks<'a> {
 
 impl LaneOperation {
     fn words(self) -> String {
-        match self.writes {
-            true => format!("{} = {}", self.key, self.value),
-            false => {
-                tr!(context: "short label in a picture", "reads {key}: {value}", key = self.key, value = self.value)
-            }
+        if self.writes {
+            format!("{} = {}", self.key, self.value)
+        } else {
+            tr!(context: "short label in a picture", "reads {key}: {value}", key = self.key, value = self.value)
         }
     }
 
     fn describe(self) -> String {
         let (who, key, value) = (shown_name(PEOPLE[self.person]), self.key, self.value);
-        match self.writes {
-            true => tr!("{who} writes {key} = {value}"),
-            false => tr!("{who} reads {key}: {value}"),
+        if self.writes {
+            tr!("{who} writes {key} = {value}")
+        } else {
+            tr!("{who} reads {key}: {value}")
         }
     }
 

@@ -187,9 +187,10 @@ pub fn question(version: QuestionVersion, seed: u64, dice: &mut Dice) -> Questio
         .map(|(choice, it)| AnswerChoice {
             words: tr_in("technical term", it.title).to_owned(),
             evidence: Evidence {
-                words: match choice == key {
-                    true => why.clone(),
-                    false => sentences(&[tr(it.kept), &tr!("But {sentence}", sentence = why)]),
+                words: if choice == key {
+                    why.clone()
+                } else {
+                    sentences(&[tr(it.kept), &tr!("But {sentence}", sentence = why)])
                 },
                 picture: marked.clone(),
                 proof: Some(Witness::Run(run.clone())),
@@ -197,19 +198,20 @@ pub fn question(version: QuestionVersion, seed: u64, dice: &mut Dice) -> Questio
                 lesson: Paragraph::PromisesToOnePerson,
             },
         });
-    let (given, terms) = match is_set {
-        true => (
+    let (given, terms) = if is_set {
+        (
             tr!(
                 "The only data item is a set, the cart. It starts empty. Time runs down, and a stripe shows that a copy has an item."
             ),
             TERMS_FOR_SET,
-        ),
-        false => (
+        )
+    } else {
+        (
             tr!(
                 "Time runs down, and all keys start at 0. A stripe shows that a copy has a write. A promise can break at a copy even if no read shows it."
             ),
             TERMS_FOR_KEYS,
-        ),
+        )
     };
     Question {
         kind: QuestionKind::Promise,
@@ -331,9 +333,10 @@ impl Guarantee {
             };
         }
         let copy = shown_name(COPIES[story.steps[failure.effect].copy]);
-        let missed = match story.is_set {
-            true => failure.known.to_string(),
-            false => old.clone(),
+        let missed = if story.is_set {
+            failure.known.to_string()
+        } else {
+            old.clone()
         };
         match (self.follows_writes, story.is_set) {
             (true, true) => {
@@ -356,9 +359,12 @@ impl PromiseStory {
     /// The writes that a step makes, brings or returns.
     fn shown(&self, place: usize) -> Vec<char> {
         let step = self.steps[place];
-        let is_shown = |key: &char| match self.is_set && step.action == Action::Read {
-            true => has(&self.steps[..place], step.copy, *key),
-            false => *key == step.key && step.value > 0,
+        let is_shown = |key: &char| {
+            if self.is_set && step.action == Action::Read {
+                has(&self.steps[..place], step.copy, *key)
+            } else {
+                *key == step.key && step.value > 0
+            }
         };
         KEYS.into_iter().filter(is_shown).collect()
     }
@@ -468,12 +474,14 @@ fn picture(story: &PromiseStory, failure: Option<Test>) -> Illustration {
     let x_of = |copy: usize| 106 + 100 * copy as i32;
     let y_of =
         |place: usize| TOP + (2 * place as i32 + 1) * (HEIGHT - TOP) / (2 * steps.len() as i32);
-    let hue = |step: &StoryStep| match story.is_set && step.action == Action::Read {
-        true => "read",
-        false => step
-            .value
-            .checked_sub(1)
-            .map_or(INITIAL, |write| HUES[write]),
+    let hue = |step: &StoryStep| {
+        if story.is_set && step.action == Action::Read {
+            "read"
+        } else {
+            step.value
+                .checked_sub(1)
+                .map_or(INITIAL, |write| HUES[write])
+        }
     };
     let width = if story.is_set { 98 } else { 88 };
     let stripe_x = |step: &StoryStep| x_of(step.copy) + 8 * (step.value as i32 - 2);

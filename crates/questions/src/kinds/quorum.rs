@@ -88,9 +88,10 @@ pub fn question(seed: u64, dice: &mut Dice) -> Question {
         },
     });
     // Books teach overlap as the rule of quorums, so a question without it has to say so.
-    let waived = match needs.needs.contains(&Need::FreshReads) {
-        true => "",
-        false => tr!("Reads may return old values, so W + R > N is not required."),
+    let waived = if needs.needs.contains(&Need::FreshReads) {
+        ""
+    } else {
+        tr!("Reads may return old values, so W + R > N is not required.")
     };
     let count = needs.needs.len();
     Question {

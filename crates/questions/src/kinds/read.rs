@@ -304,17 +304,18 @@ impl StoreSetup {
             }
             let has_arrived = read.is_some_and(|(reading, _)| reading.updated == Some(place));
             if let Some(version) = copy.coming {
-                let (words, pill, line) = match has_arrived {
-                    true => (
+                let (words, pill, line) = if has_arrived {
+                    (
                         tr!(context: "short label of a value", "arrives"),
                         Pill::Filled,
                         Line::Solid,
-                    ),
-                    false => (
+                    )
+                } else {
+                    (
                         tr!(context: "short label of a value", "on its way"),
                         Pill::Dashed,
                         Line::Dashed,
-                    ),
+                    )
                 };
                 picture.text((x, 64), 13, "ink-2", words);
                 picture.pill((x, 88), (34, 26), HUES[version], pill, &value(version));

@@ -48,7 +48,7 @@ fn golden(version: QuestionVersion) -> String {
 
 #[test]
 fn a_seed_of_version_1_gives_the_same_question_for_ever() {
-    trials::assert_released(
+    test_support::assert_released(
         &golden(QuestionVersion::One),
         include_str!("../golden/version-1.txt"),
     );
@@ -56,7 +56,7 @@ fn a_seed_of_version_1_gives_the_same_question_for_ever() {
 
 #[test]
 fn a_seed_of_version_2_gives_the_same_question_for_ever() {
-    trials::assert_released(
+    test_support::assert_released(
         &golden(QuestionVersion::Two),
         include_str!("../golden/version-2.txt"),
     );
@@ -68,7 +68,7 @@ fn a_seed_of_version_3_gives_the_same_question_for_ever() {
     let failovers = [0, 1, 2, 95].map(|seed| (QuestionKind::Failover, seed));
     let all = usual.into_iter().chain(failovers);
     let lines = all.map(|(kind, seed)| line(&with_facts(QuestionVersion::Three, kind, seed)));
-    trials::assert_released(
+    test_support::assert_released(
         &String::from_iter(lines),
         include_str!("../golden/version-3.txt"),
     );

@@ -21,9 +21,9 @@ fn a_language_changes_no_facts_keys_or_proofs() {
         (question.facts, question.key, proofs)
     };
     speak(&OneWord);
-    for version in trials::sweep(QuestionVersion::ALL) {
+    for version in test_support::sweep(QuestionVersion::ALL) {
         for kind in QuestionKind::ALL {
-            for seed in trials::sweep(0..2) {
+            for seed in test_support::sweep(0..2) {
                 let make = || Question::new(version, kind, seed);
                 let translated = make();
                 assert_eq!(translated.ask, "字");

@@ -8,7 +8,7 @@ use serde_json::Value as Json;
 fn the_lessons_have_the_pictures_of_their_histories() {
     let lesson = concat!(
         env!("CARGO_MANIFEST_DIR"),
-        "/../../docs/learn/consistency.md"
+        "/../../../docs/learn/consistency.md"
     );
     let lesson = std::fs::read_to_string(lesson).unwrap();
     let blocks = lesson

@@ -22,7 +22,7 @@ static SWEPT: LazyLock<Vec<(Question, Json)>> = LazyLock::new(|| {
     // These versions differ only in `failover`, and take turns.
     let version = |seed: u64| [QuestionVersion::Three, QuestionVersion::Two][seed as usize % 2];
     let of_seed = |seed: u64| kinds().map(move |kind| with_facts(version(seed), kind, seed));
-    trials::sweep(0..SEEDS).flat_map(of_seed).collect()
+    test_support::sweep(0..SEEDS).flat_map(of_seed).collect()
 });
 
 /// A write, as the picture shows it.
@@ -345,7 +345,7 @@ fn a_seed_gives_the_same_question_for_ever() {
     // With these, every way to ask is in the file.
     let all = first.chain([(QuestionKind::Failover, 95), (QuestionKind::CatchUp, 4)]);
     let lines = all.map(|(kind, seed)| golden::line(&with_facts(QuestionVersion::Two, kind, seed)));
-    trials::assert_released(
+    test_support::assert_released(
         &String::from_iter(lines),
         include_str!("../golden/played.txt"),
     );
@@ -360,7 +360,7 @@ fn no_habit_or_position_is_right_in_a_third_of_the_questions() {
             .filter(|(it, facts)| guess(it, facts) == Some(it.key))
             .count();
         assert!(
-            trials::is_rare(right, SWEPT.len(), 3),
+            test_support::is_rare(right, SWEPT.len(), 3),
             "{name}: {right} of {}",
             SWEPT.len()
         );
@@ -389,7 +389,7 @@ fn most_stories_of_a_kind_differ() {
         );
         let repeated = stories.len() - BTreeSet::from_iter(&stories).len();
         assert!(
-            trials::is_rare(repeated, stories.len(), 10),
+            test_support::is_rare(repeated, stories.len(), 10),
             "{kind:?}: {repeated}"
         );
     }

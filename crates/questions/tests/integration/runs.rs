@@ -20,7 +20,7 @@ const GUARANTEES: [&str; 4] = [
 #[ignore = "slow"]
 fn the_engine_confirms_the_runs() {
     let mut played = BTreeSet::new();
-    for question in trials::sweep(0..SEEDS)
+    for question in test_support::sweep(0..SEEDS)
         .flat_map(|seed| VERSIONS.map(|version| (version, seed)))
         .flat_map(|(version, seed)| {
             QuestionKind::USUAL.map(|kind| Question::new(version, kind, seed))

@@ -65,9 +65,10 @@ impl<D: Disk> BackupStore<D> {
         let good = |backup: &&Backup<D>| backup.disks.is_some();
         let mut copies = self.kept.iter().rev().filter(good);
         let as_of = as_of.unwrap_or(SimTime(u64::MAX));
-        let backup = match point_in_time {
-            true => copies.next(),
-            false => copies.find(|backup| backup.at <= as_of),
+        let backup = if point_in_time {
+            copies.next()
+        } else {
+            copies.find(|backup| backup.at <= as_of)
         }?;
         let disk = &backup.disks.as_ref()?[usize::from(node.0)];
         let until = (point_in_time && as_of < backup.at).then_some(LocalTime(as_of.0 as i64));

@@ -131,9 +131,10 @@ fn broken(standing: &Standing) -> String {
         violations,
         ..
     } = standing;
-    match violations <= checked {
-        true => format!("still broken ({violations} of {})", times(*checked)),
-        false => format!("still broken ({})", times(*violations)),
+    if violations <= checked {
+        format!("still broken ({violations} of {})", times(*checked))
+    } else {
+        format!("still broken ({})", times(*violations))
     }
 }
 

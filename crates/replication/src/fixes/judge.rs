@@ -72,17 +72,18 @@ impl Seeds {
     /// A number of seeds in words: "163 of 1,000 runs", "44 of the 495 runs that test it".
     pub fn share(&self, count: u32) -> String {
         let (count, counted) = (grouped(count.into()), grouped(self.counted.into()));
-        match self.counted == self.tried {
-            true => trn!(
+        if self.counted == self.tried {
+            trn!(
                 self.counted,
                 "{count} of {counted} runs",
                 "{count} of {counted} runs"
-            ),
-            false => trn!(
+            )
+        } else {
+            trn!(
                 self.counted,
                 "{count} of the {counted} runs that test it",
                 "{count} of the {counted} runs that test it"
-            ),
+            )
         }
     }
 }

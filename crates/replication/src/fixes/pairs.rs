@@ -35,9 +35,10 @@ pub(super) fn of(halves: &[(Finding, Fix)]) -> Vec<Fix> {
 fn both(one: &Fix, other: &Fix) -> Option<Fix> {
     // The name lists them in the order of the data: first where a write must be stored, then which replica
     // leads next.
-    let (one, other) = match place(one) <= place(other) {
-        true => (one, other),
-        false => (other, one),
+    let (one, other) = if place(one) <= place(other) {
+        (one, other)
+    } else {
+        (other, one)
     };
     let mut added = other.changes.clone();
     added.retain(|change| !one.changes.contains(change));

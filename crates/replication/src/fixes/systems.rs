@@ -32,7 +32,7 @@ use crate::scenario::presets::{Preset, named_quorum};
 use crate::scenario::provenance::why_unchecked;
 use crate::scenario::read::lenient_json;
 use crate::scenario::read::systems::without_edition;
-use crate::scenario::{Scenario, fields, text_of};
+use crate::scenario::{Scenario, fields};
 
 /// The real system of a scenario's preset.
 #[derive(Clone, Debug)]
@@ -165,7 +165,7 @@ impl RealSystem {
 
     /// The preset that a scenario's file names, if it does.
     pub fn preset_in(file: &[u8]) -> Option<String> {
-        let text = text_of(file)?;
+        let text = text::file::decode(file).ok()?;
         let document: Json = serde_json::from_str(&lenient_json::as_json(&text).ok()?).ok()?;
         Some(document["preset"].as_str()?.to_owned())
     }

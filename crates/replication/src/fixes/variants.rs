@@ -115,7 +115,7 @@ mod tests {
     #[test]
     fn every_shipped_story_has_some_and_each_runs() {
         let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/../../scenarios");
-        for path in trials::files(folder) {
+        for path in test_support::files(folder) {
             let scenario = read(&std::fs::read(&path).unwrap());
             let groups = variants(&scenario);
             assert!(!groups.is_empty(), "{}", path.display());

@@ -44,8 +44,9 @@ pub(crate) fn fill<T>(empty: &mut T, value: T) {
 /// Appends an item that is built where it stays. `Vec::push` builds it on the stack, and copies it.
 #[inline(always)]
 pub(crate) fn push<T>(items: &mut Vec<T>, item: impl FnOnce() -> T) {
-    match cfg!(feature = "parts") {
-        true => items.push(item()),
-        false => items.extend(std::iter::once_with(item)),
+    if cfg!(feature = "parts") {
+        items.push(item())
+    } else {
+        items.extend(std::iter::once_with(item))
     }
 }

@@ -71,9 +71,10 @@ impl Rng {
 
     #[cfg_attr(not(feature = "parts"), inline(never))]
     fn exact_us(&mut self, delay: &Delay, place: DrawAddress, at: SimTime, changes_us: u64) -> u64 {
-        let slowness = match delay.is_steady() {
-            true => 0.0,
-            false => self.slowness(place, at, changes_us),
+        let slowness = if delay.is_steady() {
+            0.0
+        } else {
+            self.slowness(place, at, changes_us)
         };
         delay.at_slowness_by(slowness, &mut self.sigmas)
     }
@@ -118,9 +119,10 @@ impl Rng {
             // The draw as a fraction of 2^64, times the length of the period.
             let after_us = (u128::from(draw.size) * u128::from(every_us)) >> 64;
             let begins = period * every_us + after_us as u64;
-            match begins <= now {
-                true => (begins + lasts_us).saturating_sub(now),
-                false => 0,
+            if begins <= now {
+                (begins + lasts_us).saturating_sub(now)
+            } else {
+                0
             }
         };
         left(self, period).max(left(self, period - 1))

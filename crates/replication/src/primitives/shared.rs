@@ -102,7 +102,7 @@ impl<T> Index<usize> for Shared<T> {
 
 #[cfg(test)]
 mod tests {
-    use trials::try_all;
+    use test_support::try_all;
 
     use super::*;
 

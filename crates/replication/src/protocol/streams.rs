@@ -177,9 +177,12 @@ fn held_us(
     let lag = &settings.network.lag;
     let [usual, spike] = rest_of(id, structure, settings).map(|rest| rest.parts_at(end));
     let link = DrawAddress::link(Place::Node(id.0), Place::Node(id.1), id.2);
-    let mut usual_us = |waits: bool, place: &Delay| match waits {
-        true => rng.delay_us(place, link, now, LINK_CHANGES_US),
-        false => 0,
+    let mut usual_us = |waits: bool, place: &Delay| {
+        if waits {
+            rng.delay_us(place, link, now, LINK_CHANGES_US)
+        } else {
+            0
+        }
     };
     let usual_us = usual_us(usual[0], &lag.unsent) + usual_us(usual[1], &lag.unapplied);
     let most_us = |spikes: LagSpikes| {
@@ -199,9 +202,10 @@ fn in_spike_us(
     most_us: impl FnOnce(LagSpikes) -> u64,
 ) -> u64 {
     let Some(spikes) = lag.spikes else { return 0 };
-    let place = match spikes.together {
-        true => DrawAddress::spikes(from, from, PartitionId(0)),
-        false => DrawAddress::spikes(from, to, partition),
+    let place = if spikes.together {
+        DrawAddress::spikes(from, from, PartitionId(0))
+    } else {
+        DrawAddress::spikes(from, to, partition)
     };
     let left_us = rng.left_us(place, now, spikes.spells);
     most_us(spikes).min(left_us)
@@ -241,9 +245,10 @@ fn rest_of((_, to, _): StreamId, structure: &Structure, settings: &Settings) -> 
     if !structure.has_one_log() {
         // With many leaders, a leader shows a write as soon as it has it.
         let region = structure.region_of(Place::Node(to));
-        return match structure.leader_of(region) == to {
-            true => [Rest::Unsent; 2],
-            false => [Rest::Split; 2],
+        return if structure.leader_of(region) == to {
+            [Rest::Unsent; 2]
+        } else {
+            [Rest::Split; 2]
         };
     }
     let is_waited_for = match settings.ack {
@@ -251,9 +256,10 @@ fn rest_of((_, to, _): StreamId, structure: &Structure, settings: &Settings) -> 
         Ack::Standbys { list, .. } => list.iter().any(|node| node == to),
         Ack::SemiSync { .. } | Ack::Sync | Ack::Quorum | Ack::InSync { .. } => true,
     };
-    match is_waited_for && !settings.network.lag.is_known {
-        true => [Rest::Unapplied, Rest::Split],
-        false => [Rest::Split; 2],
+    if is_waited_for && !settings.network.lag.is_known {
+        [Rest::Unapplied, Rest::Split]
+    } else {
+        [Rest::Split; 2]
     }
 }
 

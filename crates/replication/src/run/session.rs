@@ -205,9 +205,12 @@ impl<R: Replica + 'static> Run for Session<R> {
     fn look_ahead(&mut self, events: u32) -> SimTime {
         let furthest = self.furthest.take();
         let furthest = furthest.filter(|world| self.is_furthest(world));
-        let furthest = furthest.unwrap_or_else(|| match self.is_furthest(&self.world) {
-            true => Box::new(self.world.clone()),
-            false => Box::new(self.checkpoints[self.checkpoints.len() - 1].clone()),
+        let furthest = furthest.unwrap_or_else(|| {
+            if self.is_furthest(&self.world) {
+                Box::new(self.world.clone())
+            } else {
+                Box::new(self.checkpoints[self.checkpoints.len() - 1].clone())
+            }
         });
         let here = mem::replace(&mut self.world, *furthest);
         let mut left = events;

@@ -10,7 +10,7 @@ use crate::primitives::ids::ItemSet;
 /// Bytes of a scenario's file.
 pub const FILE_BYTES: usize = 1 << 20;
 /// How deep arrays and objects may be nested.
-pub const DEPTH: usize = 32;
+pub const DEPTH: usize = text::lenient_json::DEPTH_MAX;
 /// The version of the format.
 pub const VERSION: u64 = 1;
 

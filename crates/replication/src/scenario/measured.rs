@@ -1,4 +1,4 @@
-//! Which presets were measured against a real server. `crates/conformance` generates the list from the measurements.
+//! Which presets were measured against a real server. `crates/dev/conformance` generates the list from the measurements.
 
 use super::presets::Preset;
 

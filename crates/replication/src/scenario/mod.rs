@@ -27,11 +27,11 @@ mod tests;
 mod types;
 
 pub use fields::Options;
-pub use read::lenient_json::{as_json, syntax_error, text_of};
+pub use read::lenient_json::{as_json, syntax_error};
 pub use read::network::PEER_MS;
 pub use read::pins::{StepLine, StepTrigger};
 pub use read::puzzle::{Puzzle, PuzzleReason};
-pub use read::reader::{ScenarioError, SyntaxError};
+pub use read::reader::ScenarioError;
 pub use read::shown_as::ShownAs;
 pub use read::variants::not_for_a_chain;
 #[doc(hidden)]
@@ -92,7 +92,7 @@ impl Scenario {
     }
 
     /// Reads a scenario as people type and save it: with comments, a comma after the last entry, single quotes, or
-    /// names of fields without quotes, in UTF-8, UTF-16 or UTF-32.
+    /// names of fields without quotes, in UTF-8 or UTF-16.
     ///
     /// # Errors
     /// As [`Scenario::from_bytes`]. If the text is no JSON, the error also says what to write.

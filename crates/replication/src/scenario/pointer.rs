@@ -9,9 +9,10 @@ use super::read::reader::{Read, ScenarioError};
 
 /// A field's name as it stands in a pointer.
 pub(crate) fn escaped(name: &str) -> Cow<'_, str> {
-    match name.contains(['~', '/']) {
-        true => name.replace('~', "~0").replace('/', "~1").into(),
-        false => name.into(),
+    if name.contains(['~', '/']) {
+        name.replace('~', "~0").replace('/', "~1").into()
+    } else {
+        name.into()
     }
 }
 

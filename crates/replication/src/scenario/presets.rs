@@ -397,9 +397,10 @@ mod tests {
                 "{id}"
             );
             assert_eq!(settings.fencing, None, "{id}");
-            let stream = match id.starts_with("postgresql") {
-                true => Stream::WriteAheadLog,
-                false => Stream::LogicalRows,
+            let stream = if id.starts_with("postgresql") {
+                Stream::WriteAheadLog
+            } else {
+                Stream::LogicalRows
             };
             assert_eq!(settings.stream, stream, "{id}");
             let leader_reads = match id {
@@ -407,9 +408,10 @@ mod tests {
                 _ => LeaderReads::Local,
             };
             assert_eq!(settings.leader_reads, leader_reads, "{id}");
-            let policy = match id.starts_with("mongodb") {
-                true => ReadPolicy::Leader,
-                false => ReadPolicy::Any,
+            let policy = if id.starts_with("mongodb") {
+                ReadPolicy::Leader
+            } else {
+                ReadPolicy::Any
             };
             assert_eq!(settings.reads, policy, "{id}");
         }

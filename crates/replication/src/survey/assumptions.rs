@@ -49,13 +49,10 @@ const SUBJECTS: [(&str, &str, Assumed); 7] = [
         |survey| {
             let [to_us, every_us] = survey.premises.spikes_us?;
             let (to, every) = (duration(to_us), duration(every_us));
-            Some(match survey.premises.spikes_together {
-                true => {
-                    tr!(context: "the lag rises", "to {to} about every {every}, for all followers at once")
-                }
-                false => {
-                    tr!(context: "the lag rises", "to {to} about every {every}, for each follower alone")
-                }
+            Some(if survey.premises.spikes_together {
+                tr!(context: "the lag rises", "to {to} about every {every}, for all followers at once")
+            } else {
+                tr!(context: "the lag rises", "to {to} about every {every}, for each follower alone")
             })
         },
     ),

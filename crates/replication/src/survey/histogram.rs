@@ -113,13 +113,15 @@ impl Histogram {
         let around = Z * (independent * share * (1.0 - share)).sqrt();
         let (lowest, highest) = (middle - around, middle + around);
         let value = self.quantile(share)?;
-        let low = match lowest >= 1.0 {
-            true => self.ranked((lowest / independent * self.total as f64) as u64)?,
-            false => 0,
+        let low = if lowest >= 1.0 {
+            self.ranked((lowest / independent * self.total as f64) as u64)?
+        } else {
+            0
         };
-        let high = match highest <= independent {
-            true => self.quantile(highest / independent)?.max(value) as f64,
-            false => f64::INFINITY,
+        let high = if highest <= independent {
+            self.quantile(highest / independent)?.max(value) as f64
+        } else {
+            f64::INFINITY
         };
         Some(Estimate {
             value: value as f64,
@@ -317,18 +319,20 @@ impl Latencies {
     /// How many independent operations would tell equally well which share takes no longer than this.
     fn independent_at(&self, us: u64, all: &Histogram) -> f64 {
         // At the longest time, such as a timeout, the groups differ only below it.
-        let us = match all.up_to(us) == all.len() {
-            true => us - us.div_ceil(100),
-            false => us,
+        let us = if all.up_to(us) == all.len() {
+            us - us.div_ceil(100)
+        } else {
+            us
         };
         let mut no_longer = Proportion::default();
         for (number, group) in self.groups.iter().enumerate() {
             no_longer.add_run(number as u64, group.len(), group.up_to(us));
         }
         // If all operations take equally long, there is no difference between groups to measure.
-        match no_longer.hits == 0 && no_longer.runs > 1 {
-            true => all.len() as f64,
-            false => no_longer.effective_tests(),
+        if no_longer.hits == 0 && no_longer.runs > 1 {
+            all.len() as f64
+        } else {
+            no_longer.effective_tests()
         }
     }
 }

@@ -491,9 +491,10 @@ impl Survey {
             self.lost_us.add_run(seed, run.lost_us);
         }
         if self.asked.outages {
-            let add = match run.has_unended_outage {
-                true => PerRun::add_cut_off_run,
-                false => PerRun::add_run,
+            let add = if run.has_unended_outage {
+                PerRun::add_cut_off_run
+            } else {
+                PerRun::add_run
             };
             add(&mut self.outage_us, seed, run.outage_us);
             add(&mut self.longest_outage_us, seed, run.longest_outage_us);
@@ -503,9 +504,10 @@ impl Survey {
         }
         if self.asked.outages && run.before_fault.is_some() {
             let waits = &gauge.waits;
-            match waits.is_cut_off {
-                true => self.longest_wait_us.add_cut_off_run(seed, waits.longest_us),
-                false => self.longest_wait_us.add_run(seed, waits.longest_us),
+            if waits.is_cut_off {
+                self.longest_wait_us.add_cut_off_run(seed, waits.longest_us)
+            } else {
+                self.longest_wait_us.add_run(seed, waits.longest_us)
             }
         }
         for stats in &mut self.promises {

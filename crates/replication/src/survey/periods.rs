@@ -108,9 +108,10 @@ impl Survey {
 
     /// The period to tell of if there is room for only one: the usual one, unless nobody read a write in it.
     pub fn main_period(&self) -> Period {
-        match self.reads_after_faults() && self.before_fault.any_reads == Staleness::default() {
-            true => Period::AfterFault,
-            false => Period::Usual,
+        if self.reads_after_faults() && self.before_fault.any_reads == Staleness::default() {
+            Period::AfterFault
+        } else {
+            Period::Usual
         }
     }
 

@@ -105,9 +105,10 @@ impl Warning {
 /// The message, and the place unless the message names it.
 impl fmt::Display for Warning {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self.message.contains(&self.pointer) {
-            true => f.write_str(&self.message),
-            false => write!(f, "{} See {}.", self.message, self.pointer),
+        if self.message.contains(&self.pointer) {
+            f.write_str(&self.message)
+        } else {
+            write!(f, "{} See {}.", self.message, self.pointer)
         }
     }
 }

@@ -138,13 +138,13 @@ fn shipped(path: &PathBuf) -> Arc<Scenario> {
 }
 
 fn folder() -> PathBuf {
-    concat!(env!("CARGO_MANIFEST_DIR"), "/../../scenarios").into()
+    concat!(env!("CARGO_MANIFEST_DIR"), "/../../../scenarios").into()
 }
 
 #[test]
 #[ignore = "it takes minutes"]
 fn weekly_what_holds_in_a_shipped_story_holds_under_other_seeds_and_timings() {
-    let paths = trials::files(folder());
+    let paths = test_support::files(folder());
     let [next, held, wrong] = [0; 3].map(AtomicUsize::new);
     let work = || {
         while let Some(path) = paths.get(next.fetch_add(1, Relaxed)) {
@@ -170,7 +170,7 @@ fn weekly_what_holds_in_a_shipped_story_holds_under_other_seeds_and_timings() {
 #[test]
 #[ignore = "a whole search for fixes, with 1,000 runs of each"]
 fn weekly_what_holds_in_a_small_story_holds_under_other_seeds_and_timings() {
-    for name in trials::sweep([
+    for name in test_support::sweep([
         "contacted-repair-is-not-enough",
         "highest-version",
         "exercise-one-room",

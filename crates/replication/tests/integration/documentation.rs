@@ -92,8 +92,8 @@ fn base(kind: &str) -> Json {
 }
 
 pub fn root() -> &'static Path {
-    let root = Path::new(env!("CARGO_MANIFEST_DIR")).ancestors().nth(2);
-    root.expect("a crate stands two folders deep")
+    let root = Path::new(env!("CARGO_MANIFEST_DIR")).ancestors().nth(3);
+    root.expect("the package of the tests stands three folders deep")
 }
 
 fn blocks() -> Vec<Block> {
@@ -129,7 +129,7 @@ fn blocks_of(path: &str) -> Vec<Block> {
 /// The shipped scenarios, and those in the documentation, each with its source.
 pub fn documents() -> Vec<(String, Json)> {
     let mut documents = Vec::new();
-    for path in trials::files(root().join("scenarios")) {
+    for path in test_support::files(root().join("scenarios")) {
         let bytes = std::fs::read(&path).expect("readable");
         let json = serde_json::from_slice(&bytes).expect("JSON");
         documents.push((path.display().to_string(), json));

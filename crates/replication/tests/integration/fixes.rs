@@ -15,7 +15,7 @@ use replication::scenario::Scenario;
 use serde_json::{Value as Json, json};
 
 fn folder() -> String {
-    format!("{}/../../scenarios", env!("CARGO_MANIFEST_DIR"))
+    format!("{}/../../../scenarios", env!("CARGO_MANIFEST_DIR"))
 }
 
 fn shipped(name: &str) -> Scenario {
@@ -24,7 +24,7 @@ fn shipped(name: &str) -> Scenario {
 }
 
 fn all_shipped() -> Vec<(String, Scenario)> {
-    let mut names: Vec<String> = trials::files(folder())
+    let mut names: Vec<String> = test_support::files(folder())
         .iter()
         .filter_map(|path| Some(path.file_stem()?.to_str()?.to_owned()))
         .collect();

@@ -1,4 +1,4 @@
-//! Locks, groups and stalled followers: what `crates/conformance` does not already hold against real servers.
+//! Locks, groups and stalled followers: what `crates/dev/conformance` does not already hold against real servers.
 
 use std::sync::Arc;
 

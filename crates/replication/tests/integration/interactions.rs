@@ -23,9 +23,9 @@ use replication::trace::{Action, Kept, Kind, MessageKind, Outcome, Record};
 fn every_script_prints_what_it_says() {
     let folder = concat!(
         env!("CARGO_MANIFEST_DIR"),
-        "/../replication/tests/interactions"
+        "/../../replication/tests/interactions"
     );
-    let files = trials::files(folder);
+    let files = test_support::files(folder);
     assert!(files.len() >= 5, "scripts are missing");
     let update = std::env::var_os("UPDATE").is_some();
     let mut wrong = Vec::new();

@@ -168,7 +168,7 @@ fn a_cure_that_waits_is_advised_under_each_preset_of_its_system() {
         };
         Some((preset.id, faults, cures))
     });
-    for (preset, faults, cures) in trials::sweep(cases) {
+    for (preset, faults, cures) in test_support::sweep(cases) {
         let (search, ids) = advice(
             &after_write_to_two(&preset, faults),
             Promise::NoAckedWriteLost,
@@ -180,9 +180,10 @@ fn a_cure_that_waits_is_advised_under_each_preset_of_its_system() {
             let number = search.advice()[index.unwrap_or_else(|| panic!("{preset}: {ids:?}"))];
             let tried = search.tried().into_iter().find(|it| it.number == number);
             // Redis's WAIT does not limit who is promoted.
-            let expected = match preset.starts_with("redis") {
-                true => Finding::Unproven,
-                false => Finding::Holds,
+            let expected = if preset.starts_with("redis") {
+                Finding::Unproven
+            } else {
+                Finding::Holds
             };
             assert_eq!(tried.unwrap().finding, expected, "{preset}: {cure}");
             assert!(search.outage(number).is_some(), "{preset}: {cure}");

@@ -16,10 +16,10 @@ use replication::scenario::Scenario;
 fn every_seed_that_was_kept_gives_its_verdicts() {
     let folder = concat!(
         env!("CARGO_MANIFEST_DIR"),
-        "/../replication/tests/regressions"
+        "/../../replication/tests/regressions"
     );
     let mut files = 0;
-    for path in trials::files(folder) {
+    for path in test_support::files(folder) {
         let name = path.display();
         let scenario = Scenario::from_bytes(&std::fs::read(&path).expect("readable"))
             .unwrap_or_else(|error| panic!("{name}: {error}"));

@@ -18,8 +18,8 @@ use serde_json::json;
 
 /// All shipped scenarios.
 fn shipped() -> Vec<(String, Arc<Scenario>)> {
-    let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/../../scenarios");
-    let files = trials::files(folder);
+    let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../scenarios");
+    let files = test_support::files(folder);
     assert!(files.len() >= 5, "scenarios are missing");
     let read = |path: std::path::PathBuf| {
         let scenario =

@@ -2,8 +2,8 @@
 
 use super::lag::{Behind, Step};
 use super::tally::Copies;
-use crate::picture::geometry::tenths;
-use crate::picture::tone::Tone;
+use crate::shapes::geometry::tenths;
+use crate::shapes::tone::Tone;
 
 /// The width of a row's picture.
 pub const PLOT_W: u32 = 200;

@@ -5,7 +5,6 @@
 //! number, and every chart without a time axis, covers only what has happened.
 
 mod draw;
-mod ending;
 mod lag;
 mod logs;
 mod recovery;
@@ -25,16 +24,15 @@ use text::time::in_ms;
 use text::{tr, trn};
 
 pub use draw::{ChartShape, PLOT_H, PLOT_W};
-pub use ending::{Ending, stopped_early};
 pub use recovery::recovery;
 pub use tally::ChartData;
 pub use trilemma::{Measure, trilemma};
 
-use crate::picture::tone::Tone;
-use crate::quantity::{duration, listed};
+use crate::shapes::tone::Tone;
 use crate::timeline::length_us;
 use draw::{Axis, Plot};
 use lag::Behind;
+use narration::quantity::{duration, listed};
 use tally::Ended;
 
 /// A chart.
@@ -233,15 +231,16 @@ impl Look<'_> {
         let mut rows = Vec::new();
         for (is_write, took) in all {
             let number = took.len();
-            let (name, counted) = match is_write {
-                true => (
+            let (name, counted) = if is_write {
+                (
                     tr!(context: "plural noun", "writes"),
                     trn!(number, "{number} write", "{number} writes"),
-                ),
-                false => (
+                )
+            } else {
+                (
                     tr!(context: "plural noun", "reads"),
                     trn!(number, "{number} read", "{number} reads"),
-                ),
+                )
             };
             let shapes = Plot::new(Axis::Wait { longest_us });
             let of = latency(took.clone());
@@ -258,12 +257,13 @@ impl Look<'_> {
             });
         }
         let left_out = ended.iter().filter(|op| !op.is_answered()).count();
-        let mut sentence = match said.is_empty() {
-            true => tr!("Nothing has been answered yet.").to_owned(),
-            false => tr!(
+        let mut sentence = if said.is_empty() {
+            tr!("Nothing has been answered yet.").to_owned()
+        } else {
+            tr!(
                 "p50 and p99 are of {operations}: half, and 99 in 100, took no longer.",
                 operations = listed(&said)
-            ),
+            )
         };
         if left_out > 0 {
             let left_out = trn!(

@@ -1,5 +1,6 @@
 //! What failures cost: how long nobody could write, and how far back the lost writes go.
 
+use narration::quantity::{duration, timestamp};
 use replication::measure::Loss;
 use replication::measure::outage::Outage;
 use replication::promise::Promise;
@@ -9,8 +10,7 @@ use text::{tr, trn};
 
 use super::tally::ChartData;
 use super::trilemma::Measure;
-use crate::picture::tone::Tone;
-use crate::quantity::{duration, moment};
+use crate::shapes::tone::Tone;
 
 /// Both measures at the cursor. The tally must be up to date.
 pub fn recovery(run: &dyn Run, tally: &ChartData) -> [Measure; 2] {
@@ -43,7 +43,7 @@ fn without_service(run: &dyn Run, tally: &ChartData) -> Measure {
         .next()
         .is_some_and(|first| regions.any(|other| other != first));
     let (from, time, all) = (
-        moment(longest.since.0),
+        timestamp(longest.since.0),
         duration(longest_us),
         duration(all_us),
     );
@@ -79,16 +79,17 @@ fn without_service(run: &dyn Run, tally: &ChartData) -> Measure {
             _ => tr!("{time}, {all} in all"),
         },
         share: Some(share(all_us, now.0)),
-        tone: match outages.last().is_some_and(goes_on) {
-            true => Tone::Bad,
-            false => Tone::Warn,
+        tone: if outages.last().is_some_and(goes_on) {
+            Tone::Bad
+        } else {
+            Tone::Warn
         },
         how,
     }
 }
 
 fn lost(run: &dyn Run, tally: &ChartData) -> Measure {
-    let (records, now) = (run.records(), run.now());
+    let (records, moment) = (run.records(), run.now());
     let happened = run.happened().min(tally.known());
     let lost = run.violations().iter();
     let lost = lost
@@ -112,15 +113,16 @@ fn lost(run: &dyn Run, tally: &ChartData) -> Measure {
         "{number} writes",
         number = loss.writes
     );
-    let back = match loss.is_from_a_crash() {
-        true => tr!(
+    let back = if loss.is_from_a_crash() {
+        tr!(
             "The oldest lost write was acknowledged {time} before the crash.",
             time = duration(back_us)
-        ),
-        false => tr!(
+        )
+    } else {
+        tr!(
             "The lost writes were acknowledged within {time} of each other.",
             time = duration(back_us)
-        ),
+        )
     };
     Measure {
         title,
@@ -128,7 +130,7 @@ fn lost(run: &dyn Run, tally: &ChartData) -> Measure {
             0 => writes.clone(),
             us => duration(us),
         },
-        share: Some(share(back_us, now.0)),
+        share: Some(share(back_us, moment.0)),
         tone: Tone::Bad,
         how: sentences(&[
             &tr!("Lost although a client heard “done”: {writes}."),
@@ -136,7 +138,7 @@ fn lost(run: &dyn Run, tally: &ChartData) -> Measure {
             tr!("People call this the recovery point (RPO)."),
             &tr!(
                 "The whole bar is the time so far: {so_far}.",
-                so_far = duration(now.0)
+                so_far = duration(moment.0)
             ),
         ]),
     }

@@ -7,11 +7,11 @@ use replication::measure::{Meter, Metered};
 use replication::primitives::ids::{KeyId, NodeId, Place, Version, WriteId};
 use replication::run::Run;
 use replication::trace::{Action, Kind, Outcome, Record, Seq};
+use run_index::Message;
 
 use super::lag::{Behind, Steps};
 use super::logs::LogLag;
 use super::registers::RegisterLag;
-use crate::records::Message;
 
 /// The numbers of one run, for any cursor in the known part of it.
 ///
@@ -121,9 +121,10 @@ impl ChartData {
         }
         let structure = &run.scenario().structure;
         if self.disks.is_none() {
-            self.disks = Some(match structure.has_one_log() {
-                true => Disks::Logs(LogLag::new(structure, run.scenario().settings.visible)),
-                false => Disks::Registers(RegisterLag::new(structure)),
+            self.disks = Some(if structure.has_one_log() {
+                Disks::Logs(LogLag::new(structure, run.scenario().settings.visible))
+            } else {
+                Disks::Registers(RegisterLag::new(structure))
             });
             let nodes = usize::from(structure.nodes);
             self.lag = vec![Steps::default(); nodes];

@@ -9,15 +9,14 @@ use replication::primitives::time::SimTime;
 use replication::run::{self, Run};
 use replication::scenario::Scenario;
 use replication::trace::{Action, Kind, Outcome, Record};
+use run_index::{Message, Moment};
 
 use super::*;
-use crate::query::indexes::index::SceneIndex;
-use crate::query::moment::Moment;
-use crate::records::Message;
+use crate::index::SceneIndex;
 
 /// Runs each scenario to its end and then back, and calls `look` at several moments.
 fn at_moments(names: &[&str], mut look: impl FnMut(&str, &dyn Run, &SceneIndex, &ChartData)) {
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../scenarios");
+    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../scenarios");
     for name in names {
         let bytes = std::fs::read(folder.join(format!("{name}.json"))).expect("shipped");
         let scenario = Arc::new(Scenario::from_bytes(&bytes).expect("valid"));
@@ -169,12 +168,14 @@ fn behind_one_leader_is_what_its_card_says() {
     at_moments(&LED, |name, run, _, tally| {
         let mut index = SceneIndex::new();
         index.update(run);
-        let now = Moment::of(run, &index);
+        let moment = Moment::new(run, &index);
         for (node, steps) in tally.lag.iter().enumerate() {
-            let card = now.behind(&now.nodes()[node]).unwrap_or_default();
+            let card = moment
+                .replica_lag(&moment.nodes()[node])
+                .unwrap_or_default();
             let is = steps.at(run.happened()).unwrap_or_default();
             let said = (is.entries, is.us_at(run.now().0));
-            let at = format!("{name}: {} at {} us", now.names.nodes[node], run.now().0);
+            let at = format!("{name}: {} at {} us", moment.names.nodes[node], run.now().0);
             assert_eq!(said, (card.entries, card.us), "{at}");
             lagged += card.entries;
         }
@@ -221,11 +222,11 @@ fn stored(records: &[Record], node: NodeId, key: KeyId) -> Vec<(Version, u32)> {
 fn behind_without_a_log_is_what_other_disks_have() {
     at_moments(&OTHERS, |name, run, index, tally| {
         let records = &run.records()[..run.happened()];
-        let now = Moment::of(run, index);
+        let moment = Moment::new(run, index);
         for (node, steps) in tally.lag.iter().enumerate() {
             let mut lacking = 0;
-            for key in (0..now.structure.keys).map(KeyId) {
-                let copies = now.copies(key);
+            for key in (0..moment.structure.keys).map(KeyId) {
+                let copies = moment.replicas_of(key);
                 if !copies.contains(&NodeId(node as u8)) {
                     continue;
                 }
@@ -292,8 +293,8 @@ fn a_dropped_tombstone_no_longer_hides_the_old_value() {
 #[test]
 fn copies_are_the_disks_of_the_newest_acknowledged_write() {
     at_moments(&all(), |name, run, index, tally| {
-        let now = Moment::of(run, index);
-        let Some(acked) = index.trace.last_acked(run.happened()) else {
+        let moment = Moment::new(run, index);
+        let Some(acked) = index.acks.newest_of_any_key(run.happened()) else {
             assert_eq!(tally.copies.at(run.happened()), None, "{name}");
             return;
         };
@@ -303,7 +304,7 @@ fn copies_are_the_disks_of_the_newest_acknowledged_write() {
             .expect("one is acknowledged");
         let at = format!("{name}: #{} at {} us", acked.write.0, run.now().0);
         assert_eq!(is.write, acked.write, "{at}");
-        assert_eq!(usize::from(is.have), now.holders(acked).len(), "{at}");
+        assert_eq!(usize::from(is.have), moment.holders(acked).len(), "{at}");
     });
 }
 
@@ -311,19 +312,19 @@ fn copies_are_the_disks_of_the_newest_acknowledged_write() {
 fn at_risk_is_each_write_that_one_disk_alone_holds() {
     let mut risky = 0;
     at_moments(&LED, |name, run, index, tally| {
-        let now = Moment::of(run, index);
+        let moment = Moment::new(run, index);
         let mut one = Vec::new();
         for (_, action, _, ended) in operations(&run.records()[..run.happened()]) {
             if let (Action::Write { key, .. }, Some((_, Outcome::Written { version }))) =
                 (action, ended)
-                && now.on_disks(key, version) == 1
-                && !now.is_left_behind(key, version)
+                && moment.on_disks(key, version) == 1
+                && !moment.is_left_behind(key, version)
                 && !one.contains(&version)
             {
                 one.push(version);
             }
         }
-        let is = trilemma::at_risk(&now, tally, run.happened());
+        let is = trilemma::at_risk(&moment, tally, run.happened());
         assert_eq!(is, one.len(), "{name} at {} us", run.now().0);
         risky += is;
     });
@@ -448,7 +449,7 @@ fn the_leader_crash_says_how_long_nobody_could_write_and_how_far_back_the_loss_g
         if run.now() == run.scenario().limits.time {
             last = Some((recovery(run, tally), measure_run(run)));
         }
-        assert_eq!(stopped_early(run), None);
+        assert_eq!(narration::ending::stopped_early(run), None);
     });
     let ([service, losses], metrics) = last.expect("it ends");
     assert!(service.how.starts_with("From 3.04"), "{}", service.how);

@@ -1,19 +1,18 @@
 //! What a run's configuration means for its writers: how durable, fast and available writes are, as measured.
 
+use narration::quantity::duration;
 use replication::measure::latency;
 use replication::primitives::ids::{KeyId, Version};
 use replication::promise::Promise;
 use replication::run::Run;
 use replication::trace::Outcome;
+use run_index::{Acked, Moment};
 use text::language::sentences;
 use text::{tr, trn};
 
 use super::tally::ChartData;
-use crate::picture::tone::Tone;
-use crate::quantity::duration;
-use crate::query::indexes::index::SceneIndex;
-use crate::query::indexes::trace_index::Acked;
-use crate::query::moment::Moment;
+use crate::index::SceneIndex;
+use crate::shapes::tone::Tone;
 
 /// One of the three measurements.
 #[derive(Clone, Debug, PartialEq)]
@@ -32,17 +31,17 @@ pub struct Measure {
 
 /// The three measurements at the cursor. The tally must be up to date.
 pub fn trilemma(run: &dyn Run, index: &SceneIndex, tally: &ChartData) -> [Measure; 3] {
-    let now = Moment::of(run, index);
-    let happened = now.happened.min(tally.known());
+    let moment = Moment::new(run, index);
+    let happened = moment.happened.min(tally.known());
     [
-        durable(&now, tally, happened),
+        durable(&moment, tally, happened),
         fast(run, tally, happened),
         available(tally, happened),
     ]
 }
 
-fn durable(now: &Moment<'_>, tally: &ChartData, happened: usize) -> Measure {
-    let lost = now.run.violations().iter();
+fn durable(moment: &Moment<'_>, tally: &ChartData, happened: usize) -> Measure {
+    let lost = moment.run.violations().iter();
     let lost = lost
         .filter(|violation| violation.promise == Promise::NoAckedWriteLost)
         .filter(|violation| violation.at.index() < happened)
@@ -51,7 +50,7 @@ fn durable(now: &Moment<'_>, tally: &ChartData, happened: usize) -> Measure {
     let acked = acked
         .filter(|op| matches!(op.outcome, Outcome::Written { .. }))
         .count();
-    let risky = at_risk(now, tally, happened);
+    let risky = at_risk(moment, tally, happened);
     let how = trn!(
         acked,
         "Of {acked} write that clients heard “done” for: {lost} lost, and {risky} on one disk alone now.",
@@ -80,40 +79,39 @@ fn durable(now: &Moment<'_>, tally: &ChartData, happened: usize) -> Measure {
 ///
 /// In a single log, an entry is on no more disks than those before it. So this goes back from the newest entry until
 /// it finds a safe one. Without a log, it counts the writes that no other acknowledged write has replaced.
-pub(super) fn at_risk(now: &Moment<'_>, tally: &ChartData, happened: usize) -> usize {
-    if now.structure.nodes < 2 {
+pub(super) fn at_risk(moment: &Moment<'_>, tally: &ChartData, happened: usize) -> usize {
+    if moment.structure.nodes < 2 {
         return 0;
     }
-    if !now.has_logs() {
-        let fronts = (0..now.structure.keys).filter_map(|key| now.truths(KeyId(key)));
+    if !moment.has_logs() {
+        let fronts = (0..moment.structure.keys).filter_map(|key| moment.ack_frontier(KeyId(key)));
         let told = |acked: &&Acked| {
-            let op = now.index.write(acked.write).map(|facts| facts.op);
-            let ended = op.and_then(|op| now.index.op(op)?.ended);
-            ended.is_some_and(|(seq, outcome)| {
-                seq.index() < happened && matches!(outcome, Outcome::Written { .. })
-            })
+            let end = moment
+                .request_of(acked.write)
+                .and_then(|request| request.end_within(happened));
+            end.is_some_and(|end| matches!(end.outcome, Outcome::Written { .. }))
         };
-        let one = |acked: &&Acked| now.holders(acked).len() == 1;
+        let one = |acked: &&Acked| moment.holders(acked).len() == 1;
         return fronts
             .flat_map(|front| front.acked.iter().filter(told).filter(one))
             .count();
     }
-    let mut safe: Vec<bool> = now.partitions().map(|_| false).collect();
+    let mut safe: Vec<bool> = moment.partitions().map(|_| false).collect();
     let mut counted: Vec<Version> = Vec::new();
     let mut risky = 0;
     for op in tally.ended_before(happened).iter().rev() {
         let (Outcome::Written { version }, Some(key)) = (op.outcome, op.key) else {
             continue;
         };
-        let partition = usize::from(now.structure.partition_of(key).0);
+        let partition = usize::from(moment.structure.partition_of(key).0);
         // Two requests with the same idempotency key are one write.
         if safe[partition] || counted.contains(&version) {
             continue;
         }
-        match now.on_disks(key, version) {
+        match moment.on_disks(key, version) {
             // The write is lost, and counts as lost.
             0 => {}
-            1 if now.is_left_behind(key, version) => {}
+            1 if moment.is_left_behind(key, version) => {}
             1 => {
                 counted.push(version);
                 risky += 1;

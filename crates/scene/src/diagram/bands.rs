@@ -1,16 +1,16 @@
 //! The periods during which places had a problem, and who led when.
 
+use narration::Wording;
+use narration::phrases::places::{everywhere, skew};
+use narration::quantity::duration;
 use replication::primitives::ids::{PartitionId, Place, Places};
 use replication::primitives::ordered::sort_by_key;
 use replication::trace::{Kind, Seq};
+use run_index::Moment;
 use text::language::joined;
 use text::tr;
 
 use super::axis::Window;
-use crate::phrases::places::everywhere;
-use crate::phrases::places::skew;
-use crate::quantity::duration;
-use crate::query::moment::Moment;
 
 /// The most places that the words of a cut name.
 const NAMED_MAX: usize = 3;
@@ -53,10 +53,16 @@ impl BandKind {
 }
 
 /// The periods that last into a window, in the order of their beginnings.
-pub(super) fn bands(now: &Moment<'_>, window: Window) -> Vec<Band> {
+pub(super) fn bands(moment: &Moment<'_>, window: Window) -> Vec<Band> {
     let mut faults = FaultIntervals::default();
-    for record in now.index.turns().iter().filter_map(|seq| now.record(*seq)) {
-        faults.take(now, record.seq, record.at.0, record.kind);
+    for record in moment
+        .index
+        .events
+        .state_changes()
+        .iter()
+        .filter_map(|seq| moment.record(*seq))
+    {
+        faults.take(moment, record.seq, record.at.0, record.kind);
     }
     let mut all = faults.over;
     all.extend(faults.open);
@@ -77,7 +83,7 @@ struct FaultIntervals {
 }
 
 impl FaultIntervals {
-    fn take(&mut self, now: &Moment<'_>, seq: Seq, at_us: u64, kind: Kind) {
+    fn take(&mut self, moment: &Moment<'_>, seq: Seq, at_us: u64, kind: Kind) {
         let mut begin = |fault, node, label: &str| {
             let place = Place::Node(node);
             self.begin(fault, place, (seq, at_us), label.to_owned());
@@ -90,7 +96,7 @@ impl FaultIntervals {
                     tr!(context: "the state of a replica", "down"),
                 );
                 // A replica that is down is no longer paused, and leads nothing.
-                for partition in now.partitions() {
+                for partition in moment.partitions() {
                     self.end(BandKind::Leads(partition), Place::Node(node), at_us);
                 }
                 self.end(BandKind::Paused, Place::Node(node), at_us);
@@ -102,7 +108,7 @@ impl FaultIntervals {
                 ..
             } => {
                 let (kind, place) = (BandKind::Leads(partition), Place::Node(node));
-                let words = match now.structure.partitions {
+                let words = match moment.structure.partitions {
                     0 | 1 => tr!("leader, epoch {epoch}"),
                     _ => tr!(
                         "partition {number}, epoch {epoch}",
@@ -153,12 +159,12 @@ impl FaultIntervals {
             _ => {}
         }
         if let Kind::Cut { .. } | Kind::Healed { .. } = kind {
-            self.name_cuts(now, (seq, at_us));
+            self.name_cuts(moment, (seq, at_us));
         }
     }
 
     /// Says from whom each place is cut off, if those are few. If that changes, a new period begins.
-    fn name_cuts(&mut self, now: &Moment<'_>, since: (Seq, u64)) {
+    fn name_cuts(&mut self, moment: &Moment<'_>, since: (Seq, u64)) {
         let cuts = self.open.iter().filter(|it| it.kind == BandKind::CutOff);
         for (place, before) in cuts
             .map(|it| (it.place, it.words.clone()))
@@ -170,8 +176,8 @@ impl FaultIntervals {
                 .iter()
                 .filter(|(is, of, _)| (*is, *of) == (BandKind::CutOff, place));
             links.for_each(|(.., other)| others.insert(*other));
-            others.clients &= everywhere(now).clients;
-            let names: Vec<&str> = others.iter().map(|it| now.place(it)).collect();
+            others.clients &= everywhere(moment).clients;
+            let names: Vec<&str> = others.iter().map(|it| moment.place_name(it)).collect();
             let words = match names.len() {
                 ..=NAMED_MAX => {
                     tr!(context: "the state of a replica", "cut off from {others}", others = joined(&names, &|most, next| tr!(context: "list", "{most}, {next}")))

@@ -1,9 +1,12 @@
 //! What happens in a diagram, in words and times but without positions.
 
+use narration::Wording;
+use narration::quantity::timestamp;
 use replication::primitives::ids::{Change, KeyId, KeySet, OpId, Place, Value, WriteId};
 use replication::primitives::ordered::sort_by_key;
 use replication::promise::Promise;
 use replication::trace::{Action, Kind, MessageKind, Outcome, Record, Seq};
+use run_index::{Delivery, Message, Moment, Participants, featured_promises};
 use text::language::joined;
 use text::phrase::cut;
 use text::tr;
@@ -15,12 +18,8 @@ use super::light::place;
 use super::managers::{lane_of, shares_lane};
 use super::vectors;
 use super::view::{DiagramView, room_for_messages};
-use super::why::{Delivery, Exhibits, cast};
-use crate::quantity::moment;
-use crate::query::moment::Moment;
-use crate::query::story::beats::own_promises;
-use crate::query::story::focus::Focus;
-use crate::records::Message;
+use super::why::{Exhibits, cast};
+use crate::appearance::Appearance;
 
 /// The most messages that a diagram draws, and the most operations. More could not be told apart.
 pub const LINES_MAX: usize = 400;
@@ -102,14 +101,16 @@ pub(super) struct LaneRemark {
 impl DiagramContents {
     /// The contents of a view, for a width in pixels.
     pub fn of(
-        now: &Moment<'_>,
+        moment: &Moment<'_>,
         view: DiagramView,
         width: f64,
         detail: DiagramDetail,
     ) -> DiagramContents {
-        let violation = view.violation.and_then(|it| now.run.violations().get(it));
-        let exhibits = violation.map(|violation| Exhibits::of(now, violation));
-        let sent = messages(now, view, exhibits.as_ref());
+        let violation = view
+            .violation
+            .and_then(|it| moment.run.violations().get(it));
+        let exhibits = violation.map(|violation| Exhibits::of(moment, violation));
+        let sent = messages(moment, view, exhibits.as_ref());
         let room = room_for_messages(width);
         let is_crowded =
             detail != DiagramDetail::All || sent.as_ref().is_none_or(|it| it.len() > room);
@@ -117,8 +118,9 @@ impl DiagramContents {
             Some(exhibits) if is_crowded && view.is_evidence => {
                 let ops = exhibits.ops();
                 let is_of_ops = |seq: &Seq| {
-                    let message = now.message(*seq).map(|(_, message)| message);
-                    let of_write = |it: Message| Some(now.index.write(now.write_carried(&it)?)?.op);
+                    let message = moment.message(*seq).map(|(_, message)| message);
+                    let of_write =
+                        |it: Message| Some(moment.index.writes.get(moment.write_carried(&it)?)?.op);
                     let op = message.and_then(|it| it.carries.op.or_else(|| of_write(it)));
                     op.is_some_and(|op| ops.contains(&op))
                 };
@@ -132,14 +134,15 @@ impl DiagramContents {
                 }
             }
             _ => {
-                let replicas = now.structure.replicas().map(Place::Node).collect();
+                let replicas = moment.structure.replicas().map(Place::Node).collect();
                 let is_empty = sent.is_none();
-                let (sent, ops) = (sent.unwrap_or_default(), operations(now, view.window));
-                let mut contents = DiagramContents::with(now, view.window, replicas, &sent, &ops);
+                let (sent, ops) = (sent.unwrap_or_default(), operations(moment, view.window));
+                let mut contents =
+                    DiagramContents::with(moment, view.window, replicas, &sent, &ops);
                 if is_empty {
                     contents.footnote = tr!("There are too many messages to draw.");
                 }
-                contents.remarks.extend(vectors::remarks(now, &contents));
+                contents.remarks.extend(vectors::remarks(moment, &contents));
                 contents
             }
         };
@@ -150,7 +153,7 @@ impl DiagramContents {
         if let (Some(number), Some(exhibits), false) =
             (view.violation, &exhibits, view.hides_verdicts)
         {
-            contents.mark_victims(now, exhibits.violation.promise);
+            contents.mark_victims(moment, exhibits.violation.promise);
             contents.explain(exhibits, number);
         }
         contents
@@ -162,29 +165,29 @@ impl DiagramContents {
         window: Window,
         mut more: Vec<Seq>,
     ) -> DiagramContents {
-        let (now, ops) = (exhibits.now, exhibits.ops());
+        let (moment, ops) = (exhibits.moment, exhibits.ops());
         let (places, sent) = cast(exhibits);
         more.extend(sent);
         sort_by_key(&mut more, |seq| (seq.0.into(), 0));
         more.dedup();
-        let mut contents = DiagramContents::with(now, window, places, &more, &ops);
+        let mut contents = DiagramContents::with(moment, window, places, &more, &ops);
         // A message may carry several writes. It gets the colour of the one that is missed.
         for (seq, write) in exhibits.carriers() {
             let carriers = contents.passages.iter_mut().filter(|it| it.seq == seq);
-            carriers.for_each(|passage| passage.colour = now.hue_class(Some(write)));
+            carriers.for_each(|passage| passage.colour = moment.hue_class(Some(write)));
         }
         contents
     }
 
     fn with(
-        now: &Moment<'_>,
+        moment: &Moment<'_>,
         window: Window,
         places: Vec<Place>,
         sent: &[Seq],
         ops: &[OpId],
     ) -> Self {
         let (mut keys, mut written) = (KeySet::default(), KeySet::default());
-        for facts in ops.iter().filter_map(|op| now.index.op(*op)) {
+        for facts in ops.iter().filter_map(|op| moment.index.requests.get(*op)) {
             match facts.action {
                 Action::Write { key, .. } => written.insert(key),
                 Action::Read { keys: read } => read.iter().for_each(|key| keys.insert(key)),
@@ -192,7 +195,7 @@ impl DiagramContents {
         }
         written.iter().for_each(|key| keys.insert(key));
         if keys.is_empty() {
-            (0..now.structure.keys).for_each(|key| keys.insert(KeyId(key)));
+            (0..moment.structure.keys).for_each(|key| keys.insert(KeyId(key)));
         }
         let mut all = DiagramContents {
             window,
@@ -200,38 +203,38 @@ impl DiagramContents {
             ..DiagramContents::default()
         };
         for op in ops {
-            all.add_bar(now, *op, keys);
+            all.add_bar(moment, *op, keys);
         }
         all.passages
-            .extend(sent.iter().filter_map(|seq| passage(now, *seq)));
+            .extend(sent.iter().filter_map(|seq| passage(moment, *seq)));
         all.passages
-            .extend(handovers(now, ops).filter(|it| it.during.meets(window)));
+            .extend(handovers(moment, ops).filter(|it| it.during.meets(window)));
         all.places
             .extend(all.passages.iter().flat_map(|it| [it.from, it.to]));
-        let made = MadeValues::until(now, window.to_us);
+        let made = MadeValues::until(moment, window.to_us);
         // Of many keys, the lanes have only those that the operations write.
         let is_many = keys.iter().count() > 2 && !written.is_empty();
         let held = if is_many { written } else { keys };
-        for node in now
+        for node in moment
             .structure
             .replicas()
             .filter(|it| all.places.contains(&Place::Node(*it)))
         {
             all.holdings
-                .extend(holdings(now, node, (held, keys), window, &made));
+                .extend(holdings(moment, node, (held, keys), window, &made));
         }
-        all.remarks.extend(drops(now, window, &made));
+        all.remarks.extend(drops(moment, window, &made));
         all.remarks
             .retain(|it| all.places.contains(&it.place) && window.holds(it.at_us));
-        all.bands = bands(now, window);
+        all.bands = bands(moment, window);
         for band in all
             .bands
             .iter_mut()
-            .filter(|band| shares_lane(now, band.place))
+            .filter(|band| shares_lane(moment, band.place))
         {
             band.words = tr!(
                 "{name}: {shown}",
-                name = now.place(band.place),
+                name = moment.place_name(band.place),
                 shown = band.words
             );
         }
@@ -240,23 +243,26 @@ impl DiagramContents {
             .iter_mut()
             .map(|band| &mut band.place)
             .chain(&mut all.places);
-        places.for_each(|place| *place = lane_of(now, *place));
+        places.for_each(|place| *place = lane_of(moment, *place));
         all
     }
 
-    fn add_bar(&mut self, now: &Moment<'_>, op: OpId, keys: KeySet) {
-        let Some(facts) = now.index.op(op) else {
+    fn add_bar(&mut self, moment: &Moment<'_>, op: OpId, keys: KeySet) {
+        let Some(facts) = moment.index.requests.get(op) else {
             return;
         };
-        let outcome = facts.ended.map(|(_, outcome)| outcome);
-        let end_us = facts.ended.map_or(u64::MAX, |(seq, _)| now.time_of(seq));
+        let outcome = facts.end.map(|end| end.outcome);
+        let end_us = facts.end.map_or(u64::MAX, |end| end.at_us);
         let (kind, write, wordings) = match facts.action {
             Action::Write { write, key, change } => {
-                let value = cut(&now.requested(write), VALUE_MAX);
-                let (named, short) = (now.named(key, &value), now.with_key(key, &value, keys));
+                let value = cut(&moment.request_label(write), VALUE_MAX);
+                let (named, short) = (
+                    moment.assignment_text(key, &value),
+                    moment.with_key_if_several(key, &value, keys),
+                );
                 let wordings = match change {
                     Change::Set(Value::Absent) => verb_only(
-                        tr!(context: "what a client does, in a diagram", "delete {key}", key = now.names.key(key)),
+                        tr!(context: "what a client does, in a diagram", "delete {key}", key = moment.names.key(key)),
                         tr!(context: "what a client does, in a diagram", "delete"),
                     ),
                     Change::Set(_) | Change::Call(_) => [
@@ -270,27 +276,28 @@ impl DiagramContents {
                 ("writes", Some(write), wordings)
             }
             Action::Read { keys: read } => {
-                let (values, write) = values(now, seen(now, op), read);
-                let names: Vec<&str> = read.iter().map(|key| now.names.key(key)).collect();
+                let (values, write) = values(moment, seen(moment, op), read);
+                let names: Vec<&str> = read.iter().map(|key| moment.names.key(key)).collect();
                 let (named, short) = match read.iter().next().filter(|_| names.len() == 1) {
-                    Some(key) => (now.named(key, &values), now.with_key(key, &values, keys)),
+                    Some(key) => (
+                        moment.assignment_text(key, &values),
+                        moment.with_key_if_several(key, &values, keys),
+                    ),
                     None => (values.clone(), values.clone()),
                 };
-                let wordings = match values.is_empty() {
-                    true => {
-                        let keys =
-                            joined(&names, &|most, next| tr!(context: "list", "{most}, {next}"));
-                        verb_only(
-                            tr!(context: "what a client does, in a diagram", "read {keys}"),
-                            tr!(context: "what a client does, in a diagram", "read"),
-                        )
-                    }
-                    false => [
+                let wordings = if values.is_empty() {
+                    let keys = joined(&names, &|most, next| tr!(context: "list", "{most}, {next}"));
+                    verb_only(
+                        tr!(context: "what a client does, in a diagram", "read {keys}"),
+                        tr!(context: "what a client does, in a diagram", "read"),
+                    )
+                } else {
+                    [
                         tr!(context: "what a client does, in a diagram", "read: {value}", value = named),
                         tr!(context: "what a client does, in a diagram", "read: {value}", value = short),
                         short,
                         values,
-                    ],
+                    ]
                 };
                 ("reads", write, wordings)
             }
@@ -312,29 +319,33 @@ impl DiagramContents {
         }));
         self.bars.push(OperationBar {
             op,
-            seq: facts.ended.map_or(facts.invoked, |(seq, _)| seq),
-            during: Window::new(now.time_of(facts.invoked), end_us),
+            seq: facts.end.map_or(facts.invoked, |end| end.seq),
+            during: Window::new(facts.start_us, end_us),
             class: format!(
                 "{} {}",
                 failure.map_or(kind, |_| "fails"),
-                now.hue_class(write)
+                moment.hue_class(write)
             ),
             wordings,
         });
     }
 
     /// Marks each operation that suffers from a broken promise.
-    fn mark_victims(&mut self, now: &Moment<'_>, promise: Promise) {
-        for violation in now.run.violations() {
-            if violation.promise == promise && self.window.holds(now.time_of(violation.at)) {
-                self.mark_victim(now, &Focus::on(now.run, Some(violation)));
+    fn mark_victims(&mut self, moment: &Moment<'_>, promise: Promise) {
+        for violation in moment.run.violations() {
+            if violation.promise == promise && self.window.holds(moment.time_of(violation.at)) {
+                self.mark_victim(moment, &Participants::on(moment.run, Some(violation)));
             }
         }
     }
 
     /// Marks the read that was wrong or the write that was lost, and returns its bar.
-    pub fn mark_victim(&mut self, now: &Moment<'_>, focus: &Focus) -> Option<&OperationBar> {
-        let lost = focus.lost.and_then(|write| now.index.write(write));
+    pub fn mark_victim(
+        &mut self,
+        moment: &Moment<'_>,
+        focus: &Participants,
+    ) -> Option<&OperationBar> {
+        let lost = focus.lost.and_then(|write| moment.index.writes.get(write));
         let victim = lost.map(|facts| facts.op).or(focus.op)?;
         let bar = self.bars.iter_mut().find(|bar| bar.op == victim)?;
         if bar.class != "suffers" {
@@ -346,15 +357,15 @@ impl DiagramContents {
 
     /// Names the promise at its victim or else where it breaks, and says how late a write was.
     fn explain(&mut self, exhibits: &Exhibits<'_>, number: usize) {
-        let (now, violation) = (exhibits.now, exhibits.violation);
-        let victim = self.mark_victim(now, &exhibits.focus);
+        let (moment, violation) = (exhibits.moment, exhibits.violation);
+        let victim = self.mark_victim(moment, &exhibits.focus);
         let victim = victim.map(|bar| (Place::Client(bar.op.client), bar.during.to_us));
         let (place, at_us) = victim.unwrap_or_else(|| {
-            let at = now.record(violation.at).and_then(|it| place(now, it));
+            let at = moment.record(violation.at).and_then(|it| place(moment, it));
             let blamed = exhibits.focus.nodes.first().map(|node| Place::Node(*node));
             (
-                lane_of(now, at.or(blamed).unwrap_or(self.places[0])),
-                now.time_of(violation.at),
+                lane_of(moment, at.or(blamed).unwrap_or(self.places[0])),
+                moment.time_of(violation.at),
             )
         });
         let title = tr(violation.promise.title());
@@ -376,7 +387,7 @@ impl DiagramContents {
                 .lacking()
                 .find(|it| Place::Node(it.0) == passage.to)?;
             let late = Window::new(needed.at.0, passage.during.to_us);
-            let words = tr!("{time} too late", time = moment(late.length_us()));
+            let words = tr!("{time} too late", time = timestamp(late.length_us()));
             let is_late = needed.at.0 < passage.during.to_us && self.window.holds(late.to_us);
             is_late.then_some((passage.to, late, words))
         });
@@ -390,32 +401,32 @@ fn verb_only(whole: String, verb: &str) -> [String; 4] {
 
 /// The messages in a window that say something new; `None` if there are too many.
 fn messages(
-    now: &Moment<'_>,
+    moment: &Moment<'_>,
     view: DiagramView,
     exhibits: Option<&Exhibits<'_>>,
 ) -> Option<Vec<Seq>> {
-    let (sent, window) = (now.index.sent(), view.window);
-    let begin = sent.partition_point(|seq| now.time_of(*seq) < window.from_us);
-    let end = sent.partition_point(|seq| now.time_of(*seq) < window.to_us);
+    let (sent, window) = (moment.index.messages.significant(), view.window);
+    let begin = sent.partition_point(|seq| moment.time_of(*seq) < window.from_us);
+    let end = sent.partition_point(|seq| moment.time_of(*seq) < window.to_us);
     if end - begin > LINES_MAX {
         return None;
     }
     let carriers = exhibits.map(Exhibits::carriers).unwrap_or_default();
     // Vector clocks count each message.
-    let has_all = view.has_all_messages || now.run.scenario().shows_clocks();
+    let has_all = view.has_all_messages || moment.run.scenario().shows_clocks();
     // Votes would bury the operations. They are the point if the run is about who leads, or if nothing else happens.
     let subject = exhibits
         .map(|exhibits| exhibits.violation.promise)
-        .or_else(|| own_promises(now.run.scenario()).next());
+        .or_else(|| featured_promises(moment.run.scenario()).next());
     let is_about_election =
-        subject == Some(Promise::OneLeaderAtATime) || operations(now, window).is_empty();
+        subject == Some(Promise::OneLeaderAtATime) || operations(moment, window).is_empty();
     let mut lost = Vec::new();
     let counts = |seq: &Seq| {
-        let Some((sending, message)) = now.message(*seq) else {
+        let Some((sending, message)) = moment.message(*seq) else {
             return false;
         };
-        let (delivery, ends_us) = now.delivery(sending, &message);
-        let write = now.write_carried(&message);
+        let (delivery, ends_us) = moment.delivery(sending, &message);
+        let write = moment.write_carried(&message);
         let attempt = (
             message.from,
             message.to,
@@ -432,8 +443,8 @@ fn messages(
             | MessageKind::Replicated
             | MessageKind::Stored
             | MessageKind::Repaired => {
-                let op = write.and_then(|it| now.index.op(now.index.write(it)?.op));
-                op.is_none_or(|op| op.ended.is_some_and(|(seq, _)| now.time_of(seq) < ends_us))
+                let request = write.and_then(|write| moment.request_of(write));
+                request.is_none_or(|request| request.end.is_some_and(|end| end.at_us < ends_us))
             }
             MessageKind::Ask | MessageKind::Told => true,
             MessageKind::Inspect if is_lost => true,
@@ -441,7 +452,7 @@ fn messages(
             | MessageKind::Vote
             | MessageKind::Inspect
             | MessageKind::Inspected => {
-                !is_about_election && now.index.disturbances(*seq).next().is_none()
+                !is_about_election && !moment.index.messages.has_intervention(*seq)
             }
             _ => view.is_evidence && ends_us > window.to_us,
         };
@@ -455,21 +466,17 @@ fn messages(
 }
 
 /// The operations that last into a window, in order. Empty if there are too many.
-fn operations(now: &Moment<'_>, window: Window) -> Vec<OpId> {
-    let end = now
+fn operations(moment: &Moment<'_>, window: Window) -> Vec<OpId> {
+    let end = moment
         .run
         .records()
         .partition_point(|it| it.at.0 < window.to_us);
     let mut begun: Vec<(Seq, OpId)> = Vec::new();
-    for client in now.clients() {
-        for facts in now.index.ops_back(client.id, end).take(LINES_MAX + 1) {
-            let lasts = facts
-                .ended
-                .is_none_or(|(seq, _)| now.time_of(seq) > window.from_us);
-            if let (true, Some(Kind::Invoked { op, .. })) =
-                (lasts, now.record(facts.invoked).map(|it| it.kind))
-            {
-                begun.push((facts.invoked, op));
+    for client in moment.clients() {
+        let requests = moment.index.requests.newest_first(client.id, end);
+        for request in requests.take(LINES_MAX + 1) {
+            if request.end.is_none_or(|end| end.at_us > window.from_us) {
+                begun.push((request.invoked, request.op));
             }
         }
     }
@@ -480,21 +487,21 @@ fn operations(now: &Moment<'_>, window: Window) -> Vec<OpId> {
     begun.into_iter().map(|(_, op)| op).collect()
 }
 
-fn passage(now: &Moment<'_>, seq: Seq) -> Option<Passage> {
-    let (sending, message) = now.message(seq)?;
-    let (from, to) = (lane_of(now, message.from), lane_of(now, message.to));
+fn passage(moment: &Moment<'_>, seq: Seq) -> Option<Passage> {
+    let (sending, message) = moment.message(seq)?;
+    let (from, to) = (lane_of(moment, message.from), lane_of(moment, message.to));
     if from == to {
         return None;
     }
-    let (delivery, ends_us) = now.delivery(sending, &message);
-    let write = now.write_carried(&message);
-    let (mut colour, words) = look(now, &message);
+    let (delivery, ends_us) = moment.delivery(sending, &message);
+    let write = moment.write_carried(&message);
+    let (mut colour, words) = look(moment, &message);
     let mut words = words.to_owned();
     if let MessageKind::Answer | MessageKind::Fetched = message.kind {
-        let (values, write) = answer(now, sending, &message);
-        (colour, words) = (now.hue_class(write), values);
+        let (values, write) = answer(moment, sending, &message);
+        (colour, words) = (moment.hue_class(write), values);
     } else if colour.is_empty() {
-        colour = write.map_or("m-other", |_| now.hue_class(write));
+        colour = write.map_or("m-other", |_| moment.hue_class(write));
     }
     Some(Passage {
         seq,
@@ -509,7 +516,7 @@ fn passage(now: &Moment<'_>, seq: Seq) -> Option<Passage> {
 }
 
 /// The class of a message's colour, and its words. Without a class, it has the colour of its write.
-fn look(now: &Moment<'_>, message: &Message) -> (&'static str, &'static str) {
+fn look(moment: &Moment<'_>, message: &Message) -> (&'static str, &'static str) {
     match message.kind {
         MessageKind::Read | MessageKind::Fetch => ("m-asks", ""),
         MessageKind::Done => ("m-done", tr!(context: "a message in a diagram", "done")),
@@ -522,7 +529,7 @@ fn look(now: &Moment<'_>, message: &Message) -> (&'static str, &'static str) {
         | MessageKind::Replicated => ("m-other", tr!(context: "a message in a diagram", "ok")),
         MessageKind::VoteRequest => ("m-leads", tr!(context: "a message in a diagram", "vote?")),
         MessageKind::Vote => ("m-leads", tr!(context: "a message in a diagram", "vote")),
-        MessageKind::Appoint if now.run.scenario().is_chain() => (
+        MessageKind::Appoint if moment.run.scenario().is_chain() => (
             "m-leads",
             tr!(context: "a message in a diagram", "new chain"),
         ),
@@ -559,73 +566,89 @@ fn look(now: &Moment<'_>, message: &Message) -> (&'static str, &'static str) {
 }
 
 /// The values in an answer, and the newest write among them.
-fn answer(now: &Moment<'_>, sending: &Record, message: &Message) -> ValueWords {
+fn answer(moment: &Moment<'_>, sending: &Record, message: &Message) -> ValueWords {
     let Some(op) = message.carries.op else {
         return ValueWords::default();
     };
-    let keys = match now.index.op(op).map(|facts| facts.action) {
+    let keys = match moment.index.requests.get(op).map(|facts| facts.action) {
         Some(Action::Read { keys }) => keys,
         _ => KeySet::default(),
     };
     // A coordinator passes on what others have looked up.
-    if now.is_leaderless() && message.kind == MessageKind::Answer {
-        return values(now, seen(now, op), keys);
+    if moment.is_leaderless() && message.kind == MessageKind::Answer {
+        return values(moment, seen(moment, op), keys);
     }
-    let before = &now.run.records()[..sending.seq.index()];
-    let is_its = |it: &Record| it.at == sending.at && it.cause == sending.cause;
+    let before = &moment.run.records()[..sending.seq.index()];
+    let same_step = |record: &Record| record.at == sending.at && record.cause == sending.cause;
     let first = before
         .iter()
-        .rposition(|it| !is_its(it))
-        .map_or(0, |it| it + 1);
-    let served = before[first..].iter().filter(|record| {
-        matches!(record.kind, Kind::Served { node, op: of, key, .. }
-            if of == op && Place::Node(node) == message.from && message.carries.key.is_none_or(|it| it == key))
-    });
-    values(now, served.collect(), keys)
+        .rposition(|record| !same_step(record))
+        .map_or(0, |index| index + 1);
+    let served = before[first..]
+        .iter()
+        .filter_map(|record| match record.kind {
+            Kind::Served {
+                node,
+                op: read,
+                key,
+                held,
+            } if read == op
+                && Place::Node(node) == message.from
+                && message.carries.key.is_none_or(|carried| carried == key) =>
+            {
+                Some((key, held.value, held.write))
+            }
+            _ => None,
+        });
+    values(moment, served.collect(), keys)
 }
 
-/// The records of what a read has seen.
-fn seen<'a>(now: &Moment<'a>, op: OpId) -> Vec<&'a Record> {
-    let span = now
+/// A key, its value, and the write that made that value.
+type KeyValue = (KeyId, Value, Option<WriteId>);
+
+/// What a read has returned. Empty unless it has ended.
+fn seen(moment: &Moment<'_>, op: OpId) -> Vec<KeyValue> {
+    let read = moment
         .index
-        .op(op)
-        .and_then(|it| Some(it.invoked.index()..it.ended?.0.index()));
-    let during = now.run.records()[span.unwrap_or(0..0)].iter();
-    during
-        .filter(|it| matches!(it.kind, Kind::Saw { op: of, .. } if of == op))
+        .requests
+        .get(op)
+        .filter(|read| read.end.is_some());
+    let results = read.iter().flat_map(|read| &read.results);
+    results
+        .map(|result| (result.key, result.value, result.write))
         .collect()
 }
 
 /// Some values in words, and the newest write among them.
 type ValueWords = (String, Option<WriteId>);
 
-/// The values that these records look up or see.
-fn values(now: &Moment<'_>, records: Vec<&Record>, keys: KeySet) -> ValueWords {
+/// Lists values, with their keys if there are several `keys`. Siblings are separated by "|".
+fn values(moment: &Moment<'_>, values: Vec<KeyValue>, keys: KeySet) -> ValueWords {
     let (mut words, mut newest, mut last_key) = (String::new(), None, None);
-    for record in records {
-        let (Kind::Saw { key, held, .. } | Kind::Served { key, held, .. }) = record.kind else {
-            continue;
-        };
-        let value = cut(&now.shown(key, held.value), VALUE_MAX);
+    for (key, value, write) in values {
+        let value = cut(&moment.value_label(key, value), VALUE_MAX);
         words += &match last_key.replace(key) {
             Some(last) if last == key => format!(" | {value}"),
-            Some(_) => format!(", {}", now.with_key(key, &value, keys)),
-            None => now.with_key(key, &value, keys),
+            Some(_) => format!(", {}", moment.with_key_if_several(key, &value, keys)),
+            None => moment.with_key_if_several(key, &value, keys),
         };
-        newest = newest.max(held.write);
+        newest = newest.max(write);
     }
     (words, newest)
 }
 
 /// The hand-overs that these operations have waited for.
-fn handovers(now: &Moment<'_>, ops: &[OpId]) -> impl Iterator<Item = Passage> {
+fn handovers(moment: &Moment<'_>, ops: &[OpId]) -> impl Iterator<Item = Passage> {
     ops.iter().filter_map(move |op| {
-        let (handed, seq) = (now.handed_to(*op)?, now.index.op(*op)?.invoked);
+        let (handed, seq) = (
+            moment.handed_to(*op)?,
+            moment.index.requests.get(*op)?.invoked,
+        );
         Some(Passage {
             seq,
             from: Place::Client(handed.plan.from.client),
             to: Place::Client(op.client),
-            during: Window::new(handed.left_us, now.time_of(seq)),
+            during: Window::new(handed.left_us, moment.time_of(seq)),
             arrives: true,
             colour: "m-other",
             words: tr!(context: "a client passes its work to another", "hands over").to_owned(),
@@ -635,13 +658,13 @@ fn handovers(now: &Moment<'_>, ops: &[OpId]) -> impl Iterator<Item = Passage> {
 }
 
 /// What copies do with writes that their lanes don't show: they drop them, keep them for others, or stop.
-fn drops(now: &Moment<'_>, window: Window, made: &MadeValues) -> Vec<LaneRemark> {
-    let records = now.run.records();
+fn drops(moment: &Moment<'_>, window: Window, made: &MadeValues) -> Vec<LaneRemark> {
+    let records = moment.run.records();
     let first = records.partition_point(|it| it.at.0 < window.from_us);
     let within = records[first..]
         .iter()
         .take_while(|it| it.at.0 <= window.to_us);
-    let value = |write| cut(&made.words(now, write), VALUE_MAX);
+    let value = |write| cut(&made.words(moment, write), VALUE_MAX);
     let remark = |record: &Record| {
         let (node, words) = match record.kind {
             Kind::HintGone {
@@ -658,7 +681,7 @@ fn drops(now: &Moment<'_>, window: Window, made: &MadeValues) -> Vec<LaneRemark>
                 write,
                 newest: false,
                 ..
-            } if !now.merges(write) && !now.has_version_vectors() => (
+            } if !moment.merges(write) && !moment.has_version_vectors() => (
                 node,
                 tr!(context: "what a replica does, in a diagram", "drops {write}", write = value(write)),
             ),
@@ -666,7 +689,7 @@ fn drops(now: &Moment<'_>, window: Window, made: &MadeValues) -> Vec<LaneRemark>
                 node, home, write, ..
             } => (
                 node,
-                tr!(context: "what a replica does, in a diagram", "keeps {write} for {who}", write = value(write), who = now.names.node(home)),
+                tr!(context: "what a replica does, in a diagram", "keeps {write} for {who}", write = value(write), who = moment.names.node(home)),
             ),
             Kind::Crashed {
                 node,

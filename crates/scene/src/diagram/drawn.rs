@@ -1,8 +1,10 @@
 //! Draws the contents of a diagram: first the shapes, and then the words, in order of their importance.
 
+use narration::quantity::duration;
 use replication::primitives::ids::Place;
 use replication::primitives::ordered::sort_by_key;
 use replication::trace::{Kind, Record};
+use run_index::Moment;
 use text::phrase::cut;
 use text::tr;
 
@@ -14,12 +16,11 @@ use super::managers::lane_name;
 use super::parts::{Diagram, Slant};
 use super::plan::{CROWN, Plan, region};
 use super::things::{DiagramItem, PointerTarget};
-use crate::picture::geometry::{Point, Rect, path};
-use crate::picture::glyphs;
-use crate::picture::label::{Face, TextAnchor, fit, width};
-use crate::picture::shape::{Form, Shape};
-use crate::quantity::duration;
-use crate::query::moment::Moment;
+use crate::appearance::Appearance;
+use crate::shapes::geometry::{Point, Rect, path};
+use crate::shapes::glyphs;
+use crate::shapes::label::{Face, TextAnchor, fit, width};
+use crate::shapes::shape::{Form, Shape};
 
 /// Half the width of a copy's lane, in pixels.
 const HALF_LANE: f64 = 3.0;
@@ -30,7 +31,7 @@ const CROSSINGS_MAX: usize = 4;
 
 /// A diagram that is being drawn.
 struct Drafting<'a> {
-    now: &'a Moment<'a>,
+    moment: &'a Moment<'a>,
     contents: &'a DiagramContents,
     plan: &'a Plan,
     room: LabelRoom<'a>,
@@ -40,7 +41,7 @@ struct Drafting<'a> {
 }
 
 /// The diagram of these contents.
-pub(super) fn draw<'a>(now: &'a Moment<'a>, contents: &DiagramContents, plan: Plan) -> Diagram {
+pub(super) fn draw<'a>(moment: &'a Moment<'a>, contents: &DiagramContents, plan: Plan) -> Diagram {
     let lines: Vec<Slant> = contents
         .passages
         .iter()
@@ -56,7 +57,7 @@ pub(super) fn draw<'a>(now: &'a Moment<'a>, contents: &DiagramContents, plan: Pl
     };
     let (ground, bars, areas) = (Vec::new(), Vec::new(), Vec::new());
     let mut draft = Drafting {
-        now,
+        moment,
         contents,
         plan: &plan,
         room,
@@ -101,9 +102,10 @@ fn slant(contents: &DiagramContents, plan: &Plan, passage: &Passage) -> Slant {
     let down = (to_y - from_y).signum();
     let edge = |place: Place, us: u64| {
         let mut bars = contents.bars.iter();
-        match bars.any(|it| Place::Client(it.op.client) == place && it.during.holds(us)) {
-            true => plan.half_bar(),
-            false => HALF_LANE,
+        if bars.any(|it| Place::Client(it.op.client) == place && it.during.holds(us)) {
+            plan.half_bar()
+        } else {
+            HALF_LANE
         }
     };
     let short = if passage.arrives {
@@ -147,7 +149,7 @@ fn wanted<'a>(words: &'a str, class: &'a str, at_us: u64) -> WantedLabel<'a> {
 impl<'a> Drafting<'a> {
     /// The names of lanes and regions, and the crowns of leaders that stay.
     fn names(&mut self) {
-        let (now, plan, em) = (self.now, self.plan, self.plan.em);
+        let (moment, plan, em) = (self.moment, self.plan, self.plan.em);
         let left = if self.contents.is_sketch {
             0.0
         } else {
@@ -158,7 +160,7 @@ impl<'a> Drafting<'a> {
             let is_crowned = plan.has_fixed_leaders && self.contents.bands.iter().any(leads);
             let right = plan.ends.0 - if is_crowned { CROWN * em } else { 0.0 };
             let name = fit(
-                lane_name(now, lane.place),
+                lane_name(moment, lane.place),
                 Face::Title,
                 em,
                 right - 0.9 * em,
@@ -176,9 +178,9 @@ impl<'a> Drafting<'a> {
         }
         for group in plan
             .lanes
-            .chunk_by(|a, b| region(now, a.place) == region(now, b.place))
+            .chunk_by(|a, b| region(moment, a.place) == region(moment, b.place))
         {
-            let Some((_, name)) = region(now, group[0].place) else {
+            let Some((_, name)) = region(moment, group[0].place) else {
                 continue;
             };
             let beyond = (0.5 * plan.step - 2.0).min(plan.lanes[0].y - plan.plot.y);
@@ -299,7 +301,7 @@ impl<'a> Drafting<'a> {
                     .map_or(right, |next| plan.x(next.from_us));
                 let (line, own) = (
                     path("M# #H#", &[from, y, to]),
-                    self.now.hue_class(holding.write),
+                    self.moment.hue_class(holding.write),
                 );
                 let stripes = holding.hidden_by.map(|_| format!("unshown {own}"));
                 parts.extend(stripes.map(|class| Shape::path(class, line.clone())));
@@ -323,11 +325,11 @@ impl<'a> Drafting<'a> {
         if let Some((number, remark)) = &contents.harm {
             let (what, at_us) = (DiagramItem::Violation(*number), remark.at_us);
             let at_us = self
-                .now
+                .moment
                 .run
                 .violations()
                 .get(*number)
-                .map_or(at_us, |it| self.now.time_of(it.at));
+                .map_or(at_us, |it| self.moment.time_of(it.at));
             if let Some(rect) = self.remark(remark, at_us, usize::MAX) {
                 self.areas.push((
                     PointerTarget {
@@ -455,7 +457,7 @@ impl<'a> Drafting<'a> {
             self.areas.push((
                 PointerTarget {
                     what,
-                    at_us: self.now.time_of(bar.seq),
+                    at_us: self.moment.time_of(bar.seq),
                     at,
                 },
                 rect,
@@ -527,7 +529,7 @@ impl<'a> Drafting<'a> {
                     );
                     spots.truncate(2);
                 }
-                let class = format!("f-title in-hue {}", self.now.hue_class(holding.write));
+                let class = format!("f-title in-hue {}", self.moment.hue_class(holding.write));
                 let words = cut(&holding.words, VALUE_MAX + 8);
                 self.room
                     .put(wanted(&words, &class, holding.from_us), &spots);
@@ -614,10 +616,10 @@ impl<'a> Drafting<'a> {
 
     /// The events at copies that have a sentence, so that they can be pointed at.
     fn events(&mut self) {
-        let (now, window) = (self.now, self.contents.window);
-        let loud = now.index.loud();
-        let within = &loud[loud.partition_point(|seq| now.time_of(*seq) < window.from_us)..];
-        let records = within.iter().filter_map(|seq| now.record(*seq));
+        let (moment, window) = (self.moment, self.contents.window);
+        let loud = moment.index.events.stops();
+        let within = &loud[loud.partition_point(|seq| moment.time_of(*seq) < window.from_us)..];
+        let records = within.iter().filter_map(|seq| moment.record(*seq));
         let is_told = |it: &&Record| {
             !matches!(
                 it.kind,
@@ -634,7 +636,8 @@ impl<'a> Drafting<'a> {
             .filter(is_told)
             .take(LINES_MAX)
         {
-            if let Some(at) = place(now, record).and_then(|it| self.plan.point(record.at.0, it)) {
+            if let Some(at) = place(moment, record).and_then(|it| self.plan.point(record.at.0, it))
+            {
                 let thing = PointerTarget {
                     what: DiagramItem::Event(record.seq),
                     at_us: record.at.0,
@@ -676,9 +679,10 @@ impl Diagram {
             "cursor-line",
             path("M# #V#", &[foot.x, self.plot.y, foot.y]),
         );
-        match self.axis.window().holds(now_us) {
-            true => vec![line, Shape::new("cursor-hold", Form::Circle(foot, 4.0))],
-            false => Vec::new(),
+        if self.axis.window().holds(now_us) {
+            vec![line, Shape::new("cursor-hold", Form::Circle(foot, 4.0))]
+        } else {
+            Vec::new()
         }
     }
 }
@@ -692,21 +696,22 @@ impl Slant {
         let base = to.moved(-dx, -dy);
         let [one, other] = [0.38, -0.38].map(|side| base.moved(-side * dy, side * dx));
         let corners = [to.x, to.y, one.x, one.y, other.x, other.y];
-        let (end, tip) = match self.lost {
-            true => (
+        let (end, tip) = if self.lost {
+            (
                 to,
                 Shape::path(
                     format!("tip-lost {colour}"),
                     glyphs::cross(to, 0.5 * self.head),
                 ),
-            ),
-            false => (
+            )
+        } else {
+            (
                 base,
                 Shape::path(
                     format!("tip-head {colour}"),
                     path("M# #L# #L# #z", &corners),
                 ),
-            ),
+            )
         };
         let line = path("M# #L# #", &[from.x, from.y, end.x, end.y]);
         [Shape::path(format!("slant {colour}"), line), tip]

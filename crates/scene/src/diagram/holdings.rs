@@ -1,12 +1,13 @@
 //! What each copy holds over time, as its records say.
 
+use narration::Wording;
 use replication::facts::grown;
 use replication::primitives::ids::{Change, KeyId, KeySet, NodeId, Value, Version, WriteId};
 use replication::trace::Kind;
+use run_index::{CopyWrites, Moment};
 
 use super::axis::Window;
-use crate::query::moment::Moment;
-use crate::query::replicas::contents::CopyWrites;
+use crate::appearance::Appearance;
 
 /// What a copy holds from a moment on.
 pub(super) struct Holding {
@@ -26,20 +27,20 @@ pub(super) struct MadeValues(Vec<Option<Value>>);
 /// What a copy holds of some `keys` at the beginning of a window, and each change within it. `all_keys` are those of the
 /// diagram.
 pub(super) fn holdings(
-    now: &Moment<'_>,
+    moment: &Moment<'_>,
     node: NodeId,
     (keys, all_keys): (KeySet, KeySet),
     window: Window,
     made: &MadeValues,
 ) -> Vec<Holding> {
-    let records = now.run.records();
+    let records = moment.run.records();
     let first = records.partition_point(|it| it.at.0 < window.from_us);
     let end = records.partition_point(|it| it.at.0 <= window.to_us);
     let mut copy = CopyWrites::default();
     for record in &records[..first] {
-        copy.take(now, node, record.kind);
+        copy.take(moment, node, record.kind);
     }
-    let first_values = &now.run.scenario().settings.options.first_values;
+    let first_values = &moment.run.scenario().settings.options.first_values;
     let mut values = Vec::new();
     let mut holding = |copy: &CopyWrites, from_us| {
         let before = std::mem::take(&mut values);
@@ -52,7 +53,7 @@ pub(super) fn holdings(
         values.extend(keys.iter().map(|key| {
             (
                 key,
-                Vec::from_iter(copy.writes(now, key).into_iter().map(with_value)),
+                Vec::from_iter(copy.writes(moment, key).into_iter().map(with_value)),
             )
         }));
         let changed = values.iter().filter(|it| !before.contains(it));
@@ -62,28 +63,28 @@ pub(super) fn holdings(
                 .copied()
                 .unwrap_or_default();
             let each = Vec::from_iter(writes.iter().map(|(write, computed)| match computed {
-                Some(value) => now.shown(*key, *value),
-                None => made.words(now, *write),
+                Some(value) => moment.value_label(*key, *value),
+                None => made.words(moment, *write),
             }));
             let value = match each.is_empty() {
                 true if first == Value::Absent && before.is_empty() => return None,
-                true => now.shown(*key, first),
+                true => moment.value_label(*key, first),
                 false => each.join(" | "),
             };
-            Some(now.with_key(*key, &value, all_keys))
+            Some(moment.with_key_if_several(*key, &value, all_keys))
         });
         let words = said.collect::<Vec<String>>().join(", ");
         Holding {
             node,
             from_us,
-            write: copy.last(now, keys),
+            write: copy.last(moment, keys),
             hidden_by: None,
             words,
         }
     };
     let mut all = vec![holding(&copy, window.from_us)];
     for at_once in records[first..end].chunk_by(|one, next| one.at == next.at) {
-        let changes = at_once.iter().filter(|it| copy.take(now, node, it.kind));
+        let changes = at_once.iter().filter(|it| copy.take(moment, node, it.kind));
         if changes.count() > 0 {
             let next = holding(&copy, at_once[0].at.0);
             let is_shown_now =
@@ -101,11 +102,11 @@ pub(super) fn holdings(
             } = record.kind
                 && at == node
                 && keys.contains(key)
-                && let (writes, Some(last)) = (copy.writes(now, key), all.last_mut())
+                && let (writes, Some(last)) = (copy.writes(moment, key), all.last_mut())
                 && !writes.is_empty()
                 && held.write.is_none_or(|it| !writes.contains(&it))
             {
-                last.hidden_by = Some(now.hue_class(held.write));
+                last.hidden_by = Some(moment.hue_class(held.write));
             }
         }
     }
@@ -114,14 +115,19 @@ pub(super) fn holdings(
 
 impl MadeValues {
     /// The values of the writes up to a moment. Each is computed by the leader that stores its write first.
-    pub fn until(now: &Moment<'_>, to_us: u64) -> MadeValues {
+    pub fn until(moment: &Moment<'_>, to_us: u64) -> MadeValues {
         let mut made = MadeValues(Vec::new());
-        if !now.has_many_leaders() {
+        if !moment.is_multi_leader() {
             return made;
         }
-        let first_values = &now.run.scenario().settings.options.first_values;
+        let first_values = &moment.run.scenario().settings.options.first_values;
         let mut copies: Vec<CopyWrites> = Vec::new();
-        for record in now.run.records().iter().take_while(|it| it.at.0 <= to_us) {
+        for record in moment
+            .run
+            .records()
+            .iter()
+            .take_while(|it| it.at.0 <= to_us)
+        {
             let (Kind::Stored { node, .. }
             | Kind::Crashed { node, .. }
             | Kind::Restored { node, .. }) = record.kind
@@ -135,7 +141,7 @@ impl MadeValues {
                 version,
                 ..
             } = record.kind
-                && let (None, Some(facts)) = (made.value(write), now.index.write(write))
+                && let (None, Some(facts)) = (made.value(write), moment.index.writes.get(write))
             {
                 let before = made
                     .edited_value(copy, key, version)
@@ -143,7 +149,7 @@ impl MadeValues {
                 *grown(&mut made.0, write.0 as usize) =
                     Some(facts.change.applied_to(before.unwrap_or_default()));
             }
-            copy.take(now, node, record.kind);
+            copy.take(moment, node, record.kind);
         }
         made
     }
@@ -172,22 +178,14 @@ impl MadeValues {
     }
 
     /// The value that a write gives a copy. If that depends on the copy, what the write asks for.
-    pub fn words(&self, now: &Moment<'_>, write: WriteId) -> String {
-        let facts = now.index.write(write);
-        let facts = facts.filter(|it| !now.merges(write) && !matches!(it.change, Change::Call(_)));
+    pub fn words(&self, moment: &Moment<'_>, write: WriteId) -> String {
+        let facts = moment.index.writes.get(write);
+        let facts =
+            facts.filter(|it| !moment.merges(write) && !matches!(it.change, Change::Call(_)));
         let computed = self.value(write);
-        let made = facts.and_then(|facts| Some(now.shown(facts.key, facts.value.or(computed)?)));
-        made.unwrap_or_else(|| now.requested(write))
-    }
-}
-
-impl Moment<'_> {
-    /// A value. It has its key's name if a diagram is about several `keys`.
-    pub(super) fn with_key(&self, key: KeyId, value: &str, keys: KeySet) -> String {
-        match keys.iter().count() {
-            0 | 1 => value.to_owned(),
-            _ => self.named(key, value),
-        }
+        let made =
+            facts.and_then(|facts| Some(moment.value_label(facts.key, facts.value.or(computed)?)));
+        made.unwrap_or_else(|| moment.request_label(write))
     }
 }
 
@@ -199,7 +197,7 @@ mod tests {
     use replication::run;
 
     use super::*;
-    use crate::query::indexes::index::SceneIndex;
+    use crate::index::SceneIndex;
 
     #[test]
     fn a_lane_has_the_values_that_the_engine_s_copy_has() {
@@ -222,23 +220,24 @@ mod tests {
             {
                 run.seek(at);
                 index.update(run.as_ref());
-                let (now, key, mut keys) = (
-                    Moment::of(run.as_ref(), &index),
+                let (moment, key, mut keys) = (
+                    Moment::new(run.as_ref(), &index),
                     KeyId(0),
                     KeySet::default(),
                 );
                 keys.insert(key);
                 let (window, made) = (
-                    Window::new(0, now.now_us),
-                    MadeValues::until(&now, now.now_us),
+                    Window::new(0, moment.now_us),
+                    MadeValues::until(&moment, moment.now_us),
                 );
-                for node in now.replicas() {
-                    let lane = holdings(&now, node.id, (keys, keys), window, &made)
+                for node in moment.replicas() {
+                    let lane = holdings(&moment, node.id, (keys, keys), window, &made)
                         .pop()
                         .unwrap();
-                    let mut held = Vec::from_iter(now.kept(node, key));
+                    let mut held = Vec::from_iter(moment.stored_values(node, key));
                     held.sort_by_key(|held| held.write);
-                    let values = Vec::from_iter(held.iter().map(|held| now.shown(key, held.value)));
+                    let values =
+                        Vec::from_iter(held.iter().map(|held| moment.value_label(key, held.value)));
                     assert_eq!(
                         (lane.words, lane.write),
                         (values.join(" | "), held[held.len() - 1].write),

@@ -1,9 +1,9 @@
 //! Finds room for words. A label never touches another one. Of its free spots, it takes the one that fewest lines cross.
 
 use super::parts::{DiagramText, Slant};
-use crate::picture::geometry::{Point, Rect};
-use crate::picture::label::{Face, TextAnchor, width};
-use crate::picture::shape::{Form, Shape};
+use crate::shapes::geometry::{Point, Rect};
+use crate::shapes::label::{Face, TextAnchor, width};
+use crate::shapes::shape::{Form, Shape};
 
 /// A line through a label is as bad as going this many spots down its list.
 const CROSSING: usize = 20;

@@ -3,11 +3,11 @@
 use replication::primitives::ids::Place;
 use replication::run::Run;
 use replication::trace::{Kind, Record, Seq};
+use run_index::Moment;
 
 use super::things::DiagramItem;
 use super::why::{Exhibits, cast};
-use crate::query::indexes::index::SceneIndex;
-use crate::query::moment::Moment;
+use crate::index::SceneIndex;
 
 /// How many causes are followed back.
 const CAUSES_MAX: usize = 64;
@@ -16,23 +16,23 @@ const CONSEQUENCES_MAX: usize = 4_000;
 
 /// The records that belong to a thing, in order, in a diagram that ends at `until_us`.
 pub fn light(run: &dyn Run, index: &SceneIndex, about: DiagramItem, until_us: u64) -> Vec<Seq> {
-    let now = Moment::of(run, index);
+    let moment = Moment::new(run, index);
     match about {
-        DiagramItem::Message(seq) | DiagramItem::Event(seq) => chain(&now, seq, until_us),
+        DiagramItem::Message(seq) | DiagramItem::Event(seq) => chain(&moment, seq, until_us),
         DiagramItem::Violation(number) => {
             let violation = run.violations().get(number);
-            violation.map_or(Vec::new(), |it| cast(&Exhibits::of(&now, it)).1)
+            violation.map_or(Vec::new(), |it| cast(&Exhibits::of(&moment, it)).1)
         }
     }
 }
 
 /// The causes of a record, back to the start of the client's operation, and its consequences, up to the start of
 /// another one.
-fn chain(now: &Moment<'_>, seq: Seq, until_us: u64) -> Vec<Seq> {
-    let records = now.run.records();
+fn chain(moment: &Moment<'_>, seq: Seq, until_us: u64) -> Vec<Seq> {
+    let records = moment.run.records();
     let mut chain = vec![seq];
     let mut cause = records.get(seq.index()).and_then(|record| record.cause);
-    while let Some(record) = cause.and_then(|seq| now.record(seq))
+    while let Some(record) = cause.and_then(|seq| moment.record(seq))
         && chain.len() < CAUSES_MAX
     {
         chain.push(record.seq);
@@ -59,14 +59,14 @@ fn chain(now: &Moment<'_>, seq: Seq, until_us: u64) -> Vec<Seq> {
 }
 
 /// Where a record happened.
-pub(super) fn place(now: &Moment<'_>, record: &Record) -> Option<Place> {
+pub(super) fn place(moment: &Moment<'_>, record: &Record) -> Option<Place> {
     match record.kind {
         Kind::Sent { from, .. } => Some(from),
-        Kind::Delivered | Kind::Undelivered => Some(now.message(record.cause?)?.1.to),
+        Kind::Delivered | Kind::Undelivered => Some(moment.message(record.cause?)?.1.to),
         Kind::Lost { .. } | Kind::Dropped | Kind::Delayed { .. } => {
-            Some(now.message(record.cause?)?.1.from)
+            Some(moment.message(record.cause?)?.1.from)
         }
-        Kind::Acknowledged { node, op, .. } => Some(now.run.scenario().place_of(node, op)),
+        Kind::Acknowledged { node, op, .. } => Some(moment.run.scenario().place_of(node, op)),
         Kind::Appended { node, .. }
         | Kind::Persisted { node, .. }
         | Kind::Applied { node, .. }

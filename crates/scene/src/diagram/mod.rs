@@ -5,9 +5,9 @@
 //! at is a [`PointerTarget`]. It can be described in words, and [`light`] says what belongs to it.
 
 use replication::run::Run;
+use run_index::Moment;
 
-use crate::query::indexes::index::SceneIndex;
-use crate::query::moment::Moment;
+use crate::index::SceneIndex;
 
 mod axis;
 mod bands;
@@ -47,13 +47,13 @@ pub fn space_time(
     view: DiagramView,
     axis: Option<&Axis>,
 ) -> Diagram {
-    let now = Moment::of(run, index);
+    let moment = Moment::new(run, index);
     let size = (size.0.max(SIZE_MIN), size.1.max(SIZE_MIN));
     let even = view.is_true_time.then(|| Axis::even(view.window));
     let axis = axis.cloned().or(even);
     let planned = |detail| {
-        let contents = DiagramContents::of(&now, view, size.0, detail);
-        (Plan::of(&now, &contents, size, axis.clone()), contents)
+        let contents = DiagramContents::of(&moment, view, size.0, detail);
+        (Plan::of(&moment, &contents, size, axis.clone()), contents)
     };
     // If a violation has more around it than can be read, the rest is left out.
     let fits = |(plan, _): &(Plan, DiagramContents)| !view.is_evidence || !plan.is_tight;
@@ -62,5 +62,5 @@ pub fn space_time(
         .map(planned)
         .find(fits);
     let (plan, contents) = fuller.unwrap_or_else(|| planned(DiagramDetail::Evidence));
-    drawn::draw(&now, &contents, plan)
+    drawn::draw(&moment, &contents, plan)
 }

@@ -5,8 +5,8 @@ use replication::trace::Seq;
 
 use super::axis::{Axis, Window};
 use super::things::PointerTarget;
-use crate::picture::geometry::{Point, Rect};
-use crate::picture::shape::Shape;
+use crate::shapes::geometry::{Point, Rect};
+use crate::shapes::shape::Shape;
 
 /// A space-time diagram. From the bottom up, it is drawn as its ground, its lines, its bars and its texts.
 #[derive(Clone, Debug, PartialEq)]

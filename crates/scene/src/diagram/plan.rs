@@ -5,15 +5,15 @@
 
 use replication::primitives::ids::{Place, RegionId};
 use replication::primitives::ordered::sort_by_key;
+use run_index::Moment;
 
 use super::axis::{Axis, Window};
 use super::bands::{Band, BandKind};
 use super::contents::DiagramContents;
 use super::managers::{lane_name, shares_lane};
 use super::parts::Lane;
-use crate::picture::geometry::{Point, Rect};
-use crate::picture::label::{Face, width};
-use crate::query::moment::Moment;
+use crate::shapes::geometry::{Point, Rect};
+use crate::shapes::label::{Face, width};
 
 /// The smallest and the largest type, in pixels.
 const TYPE_SIZES: (f64, f64) = (12.0, 17.0);
@@ -57,12 +57,12 @@ pub(super) struct Plan {
 impl Plan {
     /// The plan for a size in pixels. Without an axis, events are spaced by their order.
     pub fn of(
-        now: &Moment<'_>,
+        moment: &Moment<'_>,
         contents: &DiagramContents,
         size: (f64, f64),
         axis: Option<Axis>,
     ) -> Plan {
-        let (window, places) = (contents.window, Plan::places(now, contents));
+        let (window, places) = (contents.window, Plan::places(moment, contents));
         let mut reigns = contents
             .bands
             .iter()
@@ -72,10 +72,10 @@ impl Plan {
             let is_rival = |it: &Band| it.kind == reign.kind && it.seq != reign.seq;
             reign.during.from_us > window.from_us || contents.bands.iter().any(is_rival)
         });
-        let names = places.iter().map(|it| text_w(lane_name(now, *it)));
+        let names = places.iter().map(|it| text_w(lane_name(moment, *it)));
         let regions = places
             .iter()
-            .filter_map(|it| region(now, *it))
+            .filter_map(|it| region(moment, *it))
             .map(|(_, name)| text_w(name) / 1.1);
         let crown = if has_crowns && has_fixed_leaders {
             CROWN
@@ -114,9 +114,10 @@ impl Plan {
         let between = places.len().saturating_sub(1).max(1) as f64;
         let by_width = size.0 / (beside + gaps.iter().sum::<f64>());
         let by_height = size.1 / (between * LANES_APART.0 + 2.0 * MARGIN + foot);
-        let em = match contents.is_sketch {
-            true => smallest,
-            false => by_width.min(by_height).floor().clamp(smallest, largest),
+        let em = if contents.is_sketch {
+            smallest
+        } else {
+            by_width.min(by_height).floor().clamp(smallest, largest)
         };
         let high = size.1 - foot * em;
         let margin = (MARGIN * em).min(0.75 * high / (between + 1.0)).max(em);
@@ -150,9 +151,9 @@ impl Plan {
     }
 
     /// The places that have a lane, from the top down. Vector clocks count for all places, so then all have one.
-    pub fn places(now: &Moment<'_>, contents: &DiagramContents) -> Vec<Place> {
-        let mut places = all_places(now);
-        if contents.is_sketch || !now.run.scenario().shows_clocks() {
+    pub fn places(moment: &Moment<'_>, contents: &DiagramContents) -> Vec<Place> {
+        let mut places = all_places(moment);
+        if contents.is_sketch || !moment.run.scenario().shows_clocks() {
             places.retain(|place| contents.places.contains(place));
         }
         places
@@ -195,47 +196,51 @@ impl Plan {
 
 /// All places from the top down. The copies are in the middle, and the people on both sides of them, so that few arrows
 /// cross a person's lane. People who share a proxy or hand work to each other stay together.
-pub(super) fn all_places(now: &Moment<'_>) -> Vec<Place> {
-    let (scenario, structure) = (now.run.scenario(), now.structure);
-    let clients = now.clients().iter().map(|client| Place::Client(client.id));
+pub(super) fn all_places(moment: &Moment<'_>) -> Vec<Place> {
+    let (scenario, structure) = (moment.run.scenario(), moment.structure);
+    let clients = moment
+        .clients()
+        .iter()
+        .map(|client| Place::Client(client.id));
     let mut places: Vec<Place> = clients
         .chain(scenario.real_nodes().map(Place::Node))
         .collect();
-    let home = |place| region_of(now, place).map_or(0, |region| u64::from(region.0));
+    let home = |place| region_of(moment, place).map_or(0, |region| u64::from(region.0));
     let people = || places.iter().filter(|it| matches!(it, Place::Client(_)));
     let first_home = people().map(|it| home(*it)).min();
     let has_one_home = people().map(|it| home(*it)).max() == first_home;
     let has_proxy = structure
         .proxy()
         .is_some_and(|it| places.contains(&Place::Node(it)));
-    let hand_over = !scenario.handovers().is_empty() && region(now, places[0]).is_none();
+    let hand_over = !scenario.handovers().is_empty() && region(moment, places[0]).is_none();
     let stay_together = scenario.shows_clocks() || has_proxy || hand_over;
     let above = (scenario.clients.len() / 2).max(1);
     // By side, then by region, then by number, which fits in the lowest byte.
     sort_by_key(&mut places, |place| match *place {
         Place::Client(client) => {
-            let is_above = match has_one_home {
-                true => usize::from(client.0) < above,
-                false => Some(home(*place)) == first_home,
+            let is_above = if has_one_home {
+                usize::from(client.0) < above
+            } else {
+                Some(home(*place)) == first_home
             };
             let side = if is_above || stay_together { 0 } else { 3 };
             (side, home(*place) << 8 | u64::from(client.0))
         }
         Place::Node(node) if Some(node) == structure.proxy() => (1, 0),
-        Place::Node(_) if shares_lane(now, *place) => (2, u64::MAX),
+        Place::Node(_) if shares_lane(moment, *place) => (2, u64::MAX),
         Place::Node(node) => (2, home(*place) << 8 | u64::from(node.0)),
     });
     places
 }
 
-fn region_of(now: &Moment<'_>, place: Place) -> Option<RegionId> {
+fn region_of(moment: &Moment<'_>, place: Place) -> Option<RegionId> {
     match place {
-        Place::Client(client) => now
+        Place::Client(client) => moment
             .structure
             .region_by_client
             .get(usize::from(client.0))
             .copied(),
-        Place::Node(node) => now
+        Place::Node(node) => moment
             .structure
             .region_by_node
             .get(usize::from(node.0))
@@ -244,12 +249,12 @@ fn region_of(now: &Moment<'_>, place: Place) -> Option<RegionId> {
 }
 
 /// A place's region and its name, if regions say more than the names of the copies.
-pub(super) fn region<'a>(now: &Moment<'a>, place: Place) -> Option<(RegionId, &'a str)> {
-    let (regions, of) = (&now.names.regions, region_of(now, place)?);
-    let are_copies = regions.len() >= now.structure.nodes.into() && now.has_many_leaders()
-        || regions.iter().all(|name| now.names.nodes.contains(name));
+pub(super) fn region<'a>(moment: &Moment<'a>, place: Place) -> Option<(RegionId, &'a str)> {
+    let (regions, of) = (&moment.names.regions, region_of(moment, place)?);
+    let are_copies = regions.len() >= moment.structure.nodes.into() && moment.is_multi_leader()
+        || regions.iter().all(|name| moment.names.nodes.contains(name));
     let name = regions.get(usize::from(of.0))?;
-    (regions.len() > 1 && !are_copies && !shares_lane(now, place))
+    (regions.len() > 1 && !are_copies && !shares_lane(moment, place))
         .then(|| (of, text::language::name(name)))
 }
 

@@ -1,18 +1,17 @@
 //! The things that can be pointed at: how to find one under a pointer, and its description in words.
 
+use narration::Wording;
+use narration::phrases::events::{describe_message, words};
+use narration::quantity::{duration, timestamp, uncapitalised};
 use replication::primitives::ordered::sort_by_key;
 use replication::run::Run;
 use replication::trace::{Kind, Seq};
+use run_index::{Delivery, Moment, Trip, TripEnd};
 use text::tr;
 
 use super::parts::Diagram;
-use super::why::Delivery;
-use crate::phrases::events::{what, words};
-use crate::picture::geometry::Point;
-use crate::quantity::{duration, moment, uncapitalised};
-use crate::query::indexes::index::SceneIndex;
-use crate::query::moment::Moment;
-use crate::query::requests::trip::{Trip, TripEnd};
+use crate::index::SceneIndex;
+use crate::shapes::geometry::Point;
 
 /// The most things that are listed: those nearest to the cursor.
 pub const THINGS_MAX: usize = 200;
@@ -95,38 +94,39 @@ impl DiagramItem {
 
 /// The description of a thing: "412 ms: L sends F2 the message with #3; it arrives 319 ms later, at 731 ms."
 pub fn describe_item(run: &dyn Run, index: &SceneIndex, about: DiagramItem) -> String {
-    describe_at(&Moment::of(run, index), about)
+    describe_at(&Moment::new(run, index), about)
 }
 
 /// The descriptions of several things.
 pub fn describe_items(run: &dyn Run, index: &SceneIndex, things: &[PointerTarget]) -> Vec<String> {
-    let now = Moment::of(run, index);
+    let moment = Moment::new(run, index);
     things
         .iter()
-        .map(|thing| describe_at(&now, thing.what))
+        .map(|thing| describe_at(&moment, thing.what))
         .collect()
 }
 
-fn describe_at(now: &Moment<'_>, about: DiagramItem) -> String {
+fn describe_at(moment: &Moment<'_>, about: DiagramItem) -> String {
     let at = |seq: Seq| {
-        now.record(seq)
-            .map_or(String::new(), |record| moment(record.at.0))
+        moment
+            .record(seq)
+            .map_or(String::new(), |record| timestamp(record.at.0))
     };
     match about {
-        DiagramItem::Message(seq) if let Some(said) = handing_over(now, seq) => said,
+        DiagramItem::Message(seq) if let Some(said) = handing_over(moment, seq) => said,
         DiagramItem::Message(seq) => {
             tr!(
                 "{time}: {what}",
                 time = at(seq),
-                what = sending(now, seq).unwrap_or_default()
+                what = sending(moment, seq).unwrap_or_default()
             )
         }
         DiagramItem::Event(seq) => tr!(
             "{time}: {what}",
             time = at(seq),
-            what = words(now, seq).unwrap_or_default()
+            what = words(moment, seq).unwrap_or_default()
         ),
-        DiagramItem::Violation(number) => match now.run.violations().get(number) {
+        DiagramItem::Violation(number) => match moment.run.violations().get(number) {
             Some(violation) => tr!(
                 "{time}: {what}. Broken: {promise}.",
                 time = at(violation.at),
@@ -139,39 +139,43 @@ fn describe_at(now: &Moment<'_>, about: DiagramItem) -> String {
 }
 
 /// Who hands over to whom, if the operation that begins in this record has waited for that.
-fn handing_over(now: &Moment<'_>, seq: Seq) -> Option<String> {
-    let record = now.record(seq)?;
+fn handing_over(moment: &Moment<'_>, seq: Seq) -> Option<String> {
+    let record = moment.record(seq)?;
     let Kind::Invoked { op, .. } = record.kind else {
         return None;
     };
-    let handed = now.handed_to(op)?;
-    let [from, to] = [handed.plan.from, op].map(|op| now.names.client(op.client));
-    let (left, taken) = (moment(handed.left_us), moment(record.at.0));
+    let handed = moment.handed_to(op)?;
+    let [from, to] = [handed.plan.from, op].map(|op| moment.names.client(op.client));
+    let (left, taken) = (timestamp(handed.left_us), timestamp(record.at.0));
     Some(tr!(
         "{left}: {from} hands over; {to} takes over at {taken}."
     ))
 }
 
 /// Who sends what to whom, and what happens to the message.
-fn sending(now: &Moment<'_>, seq: Seq) -> Option<String> {
-    let (record, message) = now.message(seq)?;
-    let (from, to) = (now.place(message.from), now.place(message.to));
-    let what = uncapitalised(&what(now, &message));
-    let trip = Trip::of(now, record, &message);
+fn sending(moment: &Moment<'_>, seq: Seq) -> Option<String> {
+    let (record, message) = moment.message(seq)?;
+    let (from, to) = (
+        moment.place_name(message.from),
+        moment.place_name(message.to),
+    );
+    let what = uncapitalised(&describe_message(moment, &message));
+    let trip = Trip::of(moment, record, &message);
     let ends_us = trip.ends_us;
 
-    let fate = match now.delivery(record, &message).0 {
+    let fate = match moment.delivery(record, &message).0 {
         Delivery::LinkIsCut => tr!("it is lost: the link is cut").to_owned(),
-        Delivery::ReceiverIsDown => tr!("it finds {to} down at {time}", time = moment(ends_us)),
+        Delivery::ReceiverIsDown => tr!("it finds {to} down at {time}", time = timestamp(ends_us)),
         _ => match trip.end {
-            TripEnd::Dropped => tr!("it is dropped at {time}", time = moment(ends_us)),
+            TripEnd::Dropped => tr!("it is dropped at {time}", time = timestamp(ends_us)),
             TripEnd::Lost => tr!("it is lost on the way").to_owned(),
             TripEnd::Arrives => {
                 let later = duration(ends_us - trip.sent_us);
-                let time = moment(ends_us);
-                match trip.holds.is_empty() {
-                    true => tr!("it arrives {later} later, at {time}"),
-                    false => tr!("it is held up, and arrives {later} later, at {time}"),
+                let time = timestamp(ends_us);
+                if trip.holds.is_empty() {
+                    tr!("it arrives {later} later, at {time}")
+                } else {
+                    tr!("it is held up, and arrives {later} later, at {time}")
                 }
             }
         },

@@ -1,14 +1,13 @@
 //! Vectors along the lanes: that of each write, or the vector clock of each event.
 
+use narration::{VectorWording, Wording};
 use replication::primitives::ids::{Place, WriteId};
 use replication::trace::{Kind, Record};
+use run_index::{Clocks, Message, Moment, is_chatter};
 use text::tr;
 
 use super::contents::{DiagramContents, LINES_MAX, LaneRemark};
 use super::plan::all_places;
-use crate::query::moment::Moment;
-use crate::query::requests::clocks::Clocks;
-use crate::records::{Message, is_chatter};
 
 /// The most records that are looked at.
 const RECORDS_MAX: usize = 30_000;
@@ -18,16 +17,16 @@ const CLOCKED_MAX: usize = 14;
 const VALUE_MAX: usize = 20;
 
 /// The vectors that a scenario has or asks for.
-pub(super) fn remarks(now: &Moment<'_>, contents: &DiagramContents) -> Vec<LaneRemark> {
-    let (records, window) = (now.run.records(), contents.window);
+pub(super) fn remarks(moment: &Moment<'_>, contents: &DiagramContents) -> Vec<LaneRemark> {
+    let (records, window) = (moment.run.records(), contents.window);
     let records = &records[..records.partition_point(|record| record.at.0 <= window.to_us)];
     let first = records.partition_point(|record| record.at.0 < window.from_us);
     let mut all = Vec::new();
-    if now.has_version_vectors() || now.run.scenario().delivers_causally() {
-        all = of_writes(now, &records[first..]);
+    if moment.has_version_vectors() || moment.run.scenario().delivers_causally() {
+        all = of_writes(moment, &records[first..]);
     }
-    if now.run.scenario().shows_clocks() {
-        all.extend(of_events(now, contents, records));
+    if moment.run.scenario().shows_clocks() {
+        all.extend(of_events(moment, contents, records));
     }
     all
 }
@@ -42,13 +41,13 @@ fn remark(record: &Record, place: Place, words: String) -> LaneRemark {
 }
 
 /// Each write where it is stored first, and where it waits.
-fn of_writes(now: &Moment<'_>, records: &[Record]) -> Vec<LaneRemark> {
+fn of_writes(moment: &Moment<'_>, records: &[Record]) -> Vec<LaneRemark> {
     let mut named: Vec<WriteId> = Vec::new();
-    let name = |write| text::phrase::cut(&now.written(write), VALUE_MAX);
+    let name = |write| text::phrase::cut(&moment.result_label(write), VALUE_MAX);
     let label = |record: &Record| {
         let (node, words) = match record.kind {
             Kind::Delivered => {
-                let held = now.held_back_by(record)?;
+                let held = moment.held_back_by(record)?;
                 let words = tr!(
                     "{write} waits for {awaited}",
                     write = name(held.write),
@@ -58,7 +57,7 @@ fn of_writes(now: &Moment<'_>, records: &[Record]) -> Vec<LaneRemark> {
             }
             Kind::Stored { write, .. } if !named.contains(&write) => {
                 named.push(write);
-                let (node, _, vector) = now.stored_vector(record)?;
+                let (node, _, vector) = moment.stored_vector(record)?;
                 (node, vector)
             }
             _ => return None,
@@ -70,10 +69,14 @@ fn of_writes(now: &Moment<'_>, records: &[Record]) -> Vec<LaneRemark> {
 }
 
 /// Each sending and each arrival of a message: "(1,2,0)". The counts are in the order of the lanes.
-fn of_events(now: &Moment<'_>, contents: &DiagramContents, records: &[Record]) -> Vec<LaneRemark> {
-    let places = all_places(now);
+fn of_events(
+    moment: &Moment<'_>,
+    contents: &DiagramContents,
+    records: &[Record],
+) -> Vec<LaneRemark> {
+    let places = all_places(moment);
     let (mut clocks, mut all) = (Clocks::new(places.len()), Vec::new());
-    let asks = now.asks_for_lag();
+    let asks = moment.polls_lag();
     let drawn = |record: &Record| Message::of(record).filter(|it| !is_chatter(it.kind, asks));
     let counts = |place: Place, at_us| {
         let mut ends = contents

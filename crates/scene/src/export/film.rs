@@ -15,10 +15,10 @@ use replication::promise::Violation;
 use replication::run::{self, Run};
 use replication::scenario::Scenario;
 
-use crate::messages::{Flight, flights};
-use crate::picture::geometry::{Curve, Point, tenths};
-use crate::picture::shape::Shape;
-use crate::query::indexes::index::SceneIndex;
+use crate::index::SceneIndex;
+use crate::shapes::geometry::{Curve, Point, tenths};
+use crate::shapes::shape::Shape;
+use crate::stage::messages::{Flight, flights};
 use crate::stage::{Stage, stage};
 use crate::timeline::{self, Pacing};
 
@@ -162,9 +162,10 @@ impl Keyframes {
                 let (transform, sets) = self.shown(&seen);
                 let name = element.head.split(' ').next().unwrap_or_default();
                 let (head, text) = (&element.head, &element.text);
-                let _ = match sets.is_empty() && text.is_empty() {
-                    true => writeln!(out, "<{head}{transform}/>"),
-                    false => writeln!(out, "<{head}{transform}>{sets}{text}</{name}>"),
+                let _ = if sets.is_empty() && text.is_empty() {
+                    writeln!(out, "<{head}{transform}/>")
+                } else {
+                    writeln!(out, "<{head}{transform}>{sets}{text}</{name}>")
                 };
             }
             out.push_str("</g>\n");
@@ -263,9 +264,10 @@ fn moving(
         times += &(hundredths((seconds(at.0) - from_s) / (until_s - from_s)) + ";");
         points += &(hundredths((trip.share(at.0 as f64) - first) / (last - first)) + ";");
     }
-    let keys = match times.is_empty() {
-        true => String::new(),
-        false => format!(" calcMode=\"linear\" keyTimes=\"0;{times}1\" keyPoints=\"0;{points}1\""),
+    let keys = if times.is_empty() {
+        String::new()
+    } else {
+        format!(" calcMode=\"linear\" keyTimes=\"0;{times}1\" keyPoints=\"0;{points}1\"")
     };
     let [from, bend, to] = [from, bend, to].map(point);
     let shown = set(true, from_s, (!stays).then_some(until_s));
@@ -278,9 +280,10 @@ fn moving(
     );
     for shape in flight.shapes(radius) {
         let (head, text) = shape.head();
-        let _ = match text.is_empty() {
-            true => write!(out, "<{head}/>"),
-            false => write!(out, "<{head}>{text}</text>"),
+        let _ = if text.is_empty() {
+            write!(out, "<{head}/>")
+        } else {
+            write!(out, "<{head}>{text}</text>")
         };
     }
     out.push_str("</g>\n");

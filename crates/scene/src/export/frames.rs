@@ -5,29 +5,26 @@
 
 use std::fmt::Write;
 
+use narration::{Caption, timed_lines, timed_step_lines};
 use replication::primitives::time::SimTime;
 use replication::promise::Promise;
 use replication::scenario::NarrationEvent;
-use text::escape;
+use run_index::{DisplayOptions, READ_PROMISES};
 use text::language::{self, UNTITLED, sentences, story_text};
-use text::tr;
+use text::{escape, tr};
 
 use super::shots::Shot;
 use super::still::Still;
 use super::svg::Drawing;
 use super::wrap::wrap;
 use crate::diagram::{Diagram, DiagramView, space_time};
-use crate::messages::{flights, marks};
-use crate::narration::captions::Caption;
-use crate::options::{self, SceneOptions};
-use crate::picture::geometry::{Point, Rect};
-use crate::picture::label::{Face, Label};
-use crate::picture::shape::{Form, Shape};
-use crate::picture::tone::Tone;
-use crate::query::story::beats::{told_lines, told_steps};
-use crate::query::story::harm::PICTURED;
-use crate::stage::traffic::{Traffic, View};
+use crate::shapes::geometry::{Point, Rect};
+use crate::shapes::label::{Face, Label};
+use crate::shapes::shape::{Form, Shape};
+use crate::shapes::tone::Tone;
+use crate::stage::messages::{flights, marks};
 use crate::stage::without_verdicts;
+use crate::traffic::{Traffic, View};
 
 /// The usual width of a picture, in pixels.
 const WIDTH: u32 = 800;
@@ -282,13 +279,13 @@ impl Frames {
     }
 
     fn is_traffic(&self) -> bool {
-        SceneOptions::of(self.still.run().scenario()).subject == options::Subject::Traffic
+        DisplayOptions::of(self.still.run().scenario()).subject == run_index::Subject::Traffic
     }
 
     fn traffic(&mut self, out: &mut Drawing) {
         let view = View {
             size: (self.width.into(), self.rows[1].into()),
-            promise: self.look.promise.unwrap_or(PICTURED[0]),
+            promise: self.look.promise.unwrap_or(READ_PROMISES[0]),
             selected: None,
             hides_verdicts: self.look.hides_verdicts,
         };
@@ -302,12 +299,13 @@ impl Frames {
     fn stage(&self, out: &mut Drawing) {
         let (run, index) = (self.still.run(), &self.still.index);
         let size = (self.width.into(), self.rows[1].into());
-        let (stage, lit) = match self.look.hides_verdicts {
-            true => (
+        let (stage, lit) = if self.look.hides_verdicts {
+            (
                 without_verdicts(run, index, size, self.still.violation()),
                 None,
-            ),
-            false => (self.still.stage(size.0, size.1), self.still.violation()),
+            )
+        } else {
+            (self.still.stage(size.0, size.1), self.still.violation())
         };
         out.stage(&stage);
         self.next_layer(out);
@@ -373,7 +371,7 @@ impl Frames {
     fn about(&self, view: DiagramView) -> Caption {
         let (run, index) = (self.still.run(), &self.still.index);
         let violation = view.violation.and_then(|it| run.violations().get(it));
-        let steps = told_steps(run, index).into_iter();
+        let steps = timed_step_lines(run, index).into_iter();
         let is_whole = view.is_whole(run, index);
         let steps = steps.filter(|(at, _)| is_whole || view.window.holds(at.0));
         let last = run
@@ -386,7 +384,7 @@ impl Frames {
             .chain(last.map(|it| story_text(&it.say)))
             .collect();
         let narrated = || {
-            let mut lines = told_lines(run, index).into_iter();
+            let mut lines = timed_lines(run, index).into_iter();
             let line = match violation.map(|it| run.records()[it.at.index()].at) {
                 Some(broken) => lines.rfind(|(at, _)| *at == broken),
                 None => lines
@@ -396,9 +394,10 @@ impl Frames {
             let title = violation.map(|it| tr!("{title}.", title = it.title));
             line.map(|(_, say)| say.to_owned()).or(title)
         };
-        let headline = match said.is_empty() {
-            true => narrated().unwrap_or_default(),
-            false => sentences(&said[said.len().saturating_sub(SAID_MAX)..]),
+        let headline = if said.is_empty() {
+            narrated().unwrap_or_default()
+        } else {
+            sentences(&said[said.len().saturating_sub(SAID_MAX)..])
         };
         Caption {
             headline,

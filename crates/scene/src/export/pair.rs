@@ -1,13 +1,13 @@
 //! Pictures of two runs side by side, each under its name.
 
+use narration::Caption;
 use replication::primitives::time::SimTime;
 
 use super::frames::{Frames, PictureStyle, Surround};
 use super::shots::Shot;
 use super::still::Still;
-use crate::narration::captions::Caption;
-use crate::picture::geometry::Rect;
-use crate::picture::shape::Shape;
+use crate::shapes::geometry::Rect;
+use crate::shapes::shape::Shape;
 
 /// The width of each run, in pixels.
 const WIDTH: u32 = 560;

@@ -1,13 +1,11 @@
 //! Which moments of a run become pictures, and for how long each is shown.
 
+use narration::{beats, caption, reading_ms};
 use replication::primitives::time::SimTime;
+use run_index::DisplayOptions;
 
 use super::still::Still;
 use crate::diagram::Window;
-use crate::narration::captions::caption;
-use crate::narration::reading_time::reading_ms;
-use crate::options::SceneOptions;
-use crate::query::story::beats::beats;
 use crate::timeline::Pacing;
 
 /// How many steps a series of pictures has at most.
@@ -88,7 +86,7 @@ pub fn motion(still: &mut Still, span: Window, has_words: bool) -> Vec<Shot> {
     let apart_ms = ((screen_ms(span.to_us) - screen_ms(span.from_us)) / FRAMES_MAX).max(FRAME_MS.0);
     // A GIF counts in hundredths of a second.
     let ms = (apart_ms.min(FRAME_MS.1) / 10.0).round() as u32 * 10;
-    if SceneOptions::of(still.run().scenario()).steady_clock {
+    if DisplayOptions::of(still.run().scenario()).steady_clock {
         let times_ms = (0..).map(|frame| screen_ms(span.from_us) + f64::from(frame) * apart_ms);
         let shot = |at_ms| Shot {
             at: pacing.moment(at_ms),

@@ -2,22 +2,22 @@
 
 use std::sync::Arc;
 
+use narration::retold::{ChangedBy, retell};
+use narration::story_lines::last_line_at;
+use narration::{Caption, caption};
 use replication::primitives::time::SimTime;
 use replication::promise::Violation;
 use replication::run::{self, Run};
 use replication::scenario::Scenario;
+use run_index::{
+    Moment, featured_promises, featured_violation, first_relevant_violations, first_violation_index,
+};
 
 use super::frames::SLIDE;
 use super::svg::svg;
 use crate::diagram::{DiagramView, Window};
-use crate::messages::{Flight, flights, marks};
-use crate::narration::captions::{Caption, caption};
-use crate::narration::retold::{ChangedBy, retell};
-use crate::query::indexes::index::SceneIndex;
-use crate::query::moment::Moment;
-use crate::query::story::beats::{
-    first_of, last_line_at, own_promises, own_violation, told_breaks,
-};
+use crate::index::SceneIndex;
+use crate::stage::messages::{Flight, flights, marks};
 use crate::stage::{Stage, stage};
 
 /// A run that has stopped at one moment.
@@ -37,7 +37,7 @@ impl Still {
         let seed = scenario.seed;
         let mut run = run::open(Arc::new(scenario), seed);
         run.seek(SimTime(u64::MAX));
-        let focus = own_violation(run.as_ref()).filter(|_| at.is_none());
+        let focus = featured_violation(run.as_ref()).filter(|_| at.is_none());
         let broken = focus.map(|number| run.records()[run.violations()[number].at.index()].at);
         if let Some(at) = at.or(broken) {
             run.seek(at);
@@ -56,15 +56,14 @@ impl Still {
         }
         let mut index = SceneIndex::new();
         index.update(run.as_ref());
-        index.tell(its.retold().to_vec(), its.in_common());
-        index.captions.clone_from(&its.captions);
+        index.copy_lines_from(its);
         let focus = None;
         Still { run, index, focus }
     }
 
     /// Gives a changed story a narration that says how it differs from the story itself.
     pub fn tell_like(&mut self, story: &Still) {
-        let before = (story.run(), &story.index);
+        let before = (story.run(), &*story.index);
         retell(
             &mut self.index,
             self.run.as_ref(),
@@ -77,9 +76,9 @@ impl Still {
     /// Where the promise breaks that `story` is told for, or else the first promise that this run is about.
     pub fn broken_at(&self, story: &Scenario) -> Option<SimTime> {
         let run = self.run();
-        let own = own_promises(story).find_map(|promise| first_of(run, promise));
+        let own = featured_promises(story).find_map(|promise| first_violation_index(run, promise));
         let own = own.map(|number| &run.violations()[number]);
-        Some(self.moment_of(own.or_else(|| told_breaks(run).next())?))
+        Some(self.moment_of(own.or_else(|| first_relevant_violations(run).next())?))
     }
 
     /// The moment to show, unless an author has chosen one: the story's own violation, or else its last line or its end.
@@ -88,16 +87,16 @@ impl Still {
     ///
     /// Ask while the cursor is at the end. It stays there.
     pub fn key_moment(&mut self) -> SimTime {
-        if let Some(number) = own_violation(self.run()) {
+        if let Some(number) = featured_violation(self.run()) {
             return self.moment_of(&self.run.violations()[number]);
         }
         let end = self.run.now();
         let last = last_line_at(self.run(), &self.index).unwrap_or(end);
         self.run.seek(last);
-        let earlier = Moment::of(self.run(), &self.index).moments_before_agreement();
+        let earlier = Moment::new(self.run(), &self.index).moments_before_agreement();
         let differing = std::iter::once(last).chain(earlier).find(|at| {
             self.run.seek(*at);
-            Moment::of(self.run(), &self.index).copies_differ()
+            Moment::new(self.run(), &self.index).copies_differ()
         });
         self.run.seek(end);
         differing.unwrap_or(last)
@@ -109,10 +108,10 @@ impl Still {
         self.index.update(self.run.as_ref());
         let run = self.run();
         let is_here = |violation: &Violation| self.moment_of(violation) == at;
-        let own = own_violation(run).filter(|number| is_here(&run.violations()[*number]));
-        let here = told_breaks(run).filter(|violation| is_here(violation));
+        let own = featured_violation(run).filter(|number| is_here(&run.violations()[*number]));
+        let here = first_relevant_violations(run).filter(|violation| is_here(violation));
         let most_telling = here.map(|violation| violation.promise).min();
-        self.focus = own.or_else(|| first_of(run, most_telling?));
+        self.focus = own.or_else(|| first_violation_index(run, most_telling?));
     }
 
     /// The caption of its stage.

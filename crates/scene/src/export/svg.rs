@@ -6,11 +6,12 @@ use replication::primitives::time::SimTime;
 use text::escape;
 
 use crate::diagram::Diagram;
-use crate::messages::{Flight, LossMark, position};
-use crate::picture::geometry::{Point, Rect, tenths};
-use crate::picture::glyphs;
-use crate::picture::shape::{Form, Shape};
-use crate::stage::{Stage, traffic};
+use crate::shapes::geometry::{Point, Rect, tenths};
+use crate::shapes::glyphs;
+use crate::shapes::shape::{Form, Shape};
+use crate::stage::Stage;
+use crate::stage::messages::{Flight, LossMark, position};
+use crate::traffic;
 
 /// The stage, the messages on the wire and the lost ones, at a moment in microseconds.
 pub fn svg(stage: &Stage, flights: &[Flight], marks: &[LossMark], now_us: u64) -> String {
@@ -56,6 +57,29 @@ pub fn markup(shape: &Shape) -> String {
     match shape.head() {
         (head, words) if words.is_empty() => format!("<{head}/>"),
         (head, words) => format!("<{head}>{words}</text>"),
+    }
+}
+
+/// The element of a form that has presentation attributes in place of classes, for SVG that is shown without a style sheet.
+pub fn styled_markup(form: Form, style: &[(&str, &str)]) -> String {
+    let shape = Shape::new("", form);
+    let (name, attributes, text) = shape.element();
+    let geometry = attributes.iter().filter(|(name, _)| *name != "class");
+    let geometry = geometry.map(|(name, value)| (*name, &**value));
+    let attributes = Vec::from_iter(geometry.chain(style.iter().copied()));
+    element(name, &attributes, &escape::markup(&escape::line(text)))
+}
+
+/// Any element. `content` is markup.
+pub fn element(name: &str, attributes: &[(&str, &str)], content: &str) -> String {
+    let mut tag = name.to_owned();
+    for (name, value) in attributes {
+        let _ = write!(tag, " {name}=\"{}\"", escape::markup(&escape::line(value)));
+    }
+    if content.is_empty() {
+        format!("<{tag}/>")
+    } else {
+        format!("<{tag}>{content}</{name}>")
     }
 }
 

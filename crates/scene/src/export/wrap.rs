@@ -1,7 +1,8 @@
 //! Breaks the words around a picture into lines, also in scripts that have no spaces.
 
-use crate::language::is_square;
-use crate::picture::label::{Face, width};
+use text::language::is_square;
+
+use crate::shapes::label::{Face, width};
 
 /// No line begins with one of these.
 const CLOSING: &str = "。，、；：！？）」』》】”’…ー.,;:!?)";

@@ -1,13 +1,13 @@
 //! The backups that exist: a small strip below the stage, and a sentence.
 
+use narration::quantity::{listed, timestamp};
 use replication::run::Run;
 use replication::trace::Kind;
+use run_index::Moment;
 use text::{tr, trn};
 
-use crate::picture::tone::Tone;
-use crate::quantity::{listed, moment};
-use crate::query::indexes::index::SceneIndex;
-use crate::query::moment::Moment;
+use crate::index::SceneIndex;
+use crate::shapes::tone::Tone;
 
 /// The backups at the cursor.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -37,24 +37,25 @@ pub struct BackupRow {
 
 /// The backups at the cursor; `None` if the run makes none.
 pub fn backup_strip(run: &dyn Run, index: &SceneIndex) -> Option<BackupStrip> {
-    strip(&Moment::of(run, index))
+    strip(&Moment::new(run, index))
 }
 
-pub(crate) fn words(now: &Moment<'_>) -> Option<String> {
-    strip(now).map(|strip| strip.words)
+pub(crate) fn words(moment: &Moment<'_>) -> Option<String> {
+    strip(moment).map(|strip| strip.words)
 }
 
-fn strip(now: &Moment<'_>) -> Option<BackupStrip> {
-    let kept = now.run.backups();
-    let last = now.last_turn(|kind| matches!(kind, Kind::BackedUp { .. }));
-    if kept.is_empty() && last.is_none() && now.run.settings().backups.is_none() {
+fn strip(moment: &Moment<'_>) -> Option<BackupStrip> {
+    let kept = moment.run.backups();
+    let last = moment.last_state_change(|kind| matches!(kind, Kind::BackedUp { .. }));
+    if kept.is_empty() && last.is_none() && moment.run.settings().backups.is_none() {
         return None;
     }
     let row = |backup: &replication::run::BackupView| {
-        let at = moment(backup.at.0);
-        let (mark, fate) = match backup.worked {
-            true => ("✓", tr!("there is a copy")),
-            false => ("✗", tr!("failed, and nobody was told")),
+        let at = timestamp(backup.at.0);
+        let (mark, fate) = if backup.worked {
+            ("✓", tr!("there is a copy"))
+        } else {
+            ("✗", tr!("failed, and nobody was told"))
         };
         BackupRow {
             at_us: backup.at.0,

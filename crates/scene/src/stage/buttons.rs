@@ -9,10 +9,10 @@ use text::tr;
 
 use super::pen::{Pen, Style};
 use super::picture::Stage;
-use crate::layout::{Sizes, TARGET};
-use crate::picture::geometry::{Point, Rect, path};
-use crate::picture::label::{Face, TextAnchor, lines};
-use crate::picture::shape::{Form, Shape};
+use crate::shapes::geometry::{Point, Rect, path};
+use crate::shapes::label::{Face, TextAnchor, lines};
+use crate::shapes::shape::{Form, Shape};
+use crate::stage::layout::{Sizes, TARGET};
 
 /// What a button does.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -54,7 +54,7 @@ const ALONG: [f64; 7] = [0.5, 0.62, 0.38, 0.74, 0.26, 0.84, 0.16];
 
 impl Button {
     /// The buttons Write and Read of a person, side by side in an area.
-    pub(super) fn of_person(
+    pub(crate) fn of_person(
         sizes: &Sizes,
         (client, name): (ClientId, &str),
         area: Rect,
@@ -85,7 +85,7 @@ impl Button {
     }
 
     /// A round button with the icon of what it does.
-    pub(super) fn round(press: Press, at: Point, aria: String) -> Button {
+    pub(crate) fn round(press: Press, at: Point, aria: String) -> Button {
         const POWER: &str = "M# #m0-5v4.5m-2.8-2.7a4.3 4.3 0 1 0 5.6 0";
         const SCISSORS: &str =
             "M# #m-3.2-5l5 7.2a1.6 1.6 0 1 0 .1-.1M# #m3.2-5l-5 7.2a1.6 1.6 0 1 1-.1-.1";
@@ -110,7 +110,7 @@ impl Button {
 }
 
 /// The button that crashes or restarts a node, with its name.
-pub(super) fn crash_or_restart(node: NodeId, replica: &str, is_up: bool) -> (Press, String) {
+pub(crate) fn crash_or_restart(node: NodeId, replica: &str, is_up: bool) -> (Press, String) {
     if is_up {
         (Press::Crash(node), capital(&tr!("crash {replica}")))
     } else {
@@ -119,10 +119,11 @@ pub(super) fn crash_or_restart(node: NodeId, replica: &str, is_up: bool) -> (Pre
 }
 
 /// The button that cuts a node off from everybody, or heals that, with its name.
-pub(super) fn cut_or_heal(node: NodeId, replica: &str, is_cut: bool) -> (Press, String) {
-    match is_cut {
-        true => (Press::Heal(node, None), tr!("Heal the links of {replica}")),
-        false => (Press::Cut(node, None), tr!("Cut {replica} off")),
+pub(crate) fn cut_or_heal(node: NodeId, replica: &str, is_cut: bool) -> (Press, String) {
+    if is_cut {
+        (Press::Heal(node, None), tr!("Heal the links of {replica}"))
+    } else {
+        (Press::Cut(node, None), tr!("Cut {replica} off"))
     }
 }
 
@@ -130,7 +131,7 @@ impl Stage {
     /// The buttons, in the order in which the keyboard reaches them. A button that would cover another one is left
     /// out, because the menus offer the same.
     pub fn buttons(&self) -> Vec<Button> {
-        let m = &self.layout.metrics;
+        let m = &self.layout.sizes;
         let mut all: Vec<Button> = Vec::new();
         // On a very crowded stage they would cover the copies.
         if m.line < 0.5 * TARGET {
@@ -206,7 +207,7 @@ impl Stage {
 
     /// If people have no buttons: words that say how to make them act, where the last one has no screen yet.
     pub fn invitation(&self) -> Vec<Shape> {
-        let m = &self.layout.metrics;
+        let m = &self.layout.sizes;
         let mut pen = Pen::new(m);
         if let Some((person, seat)) = self.people.last().zip(self.layout.people.last())
             && person.is_idle

@@ -2,17 +2,18 @@
 
 use replication::primitives::ids::Place;
 use replication::run::NodeView;
+use run_index::{FailoverOutcome, FailoverPhase, WRITER};
 use text::tr;
 
 use super::Context;
-use super::notes::{icons::arc, timers};
+use super::notes::icons::arc;
+use super::notes::timers;
 use super::pen::{Pen, Style};
 use super::picture::Wire;
 use super::signs::Signs;
-use crate::picture::geometry::{Curve, Point, Rect};
-use crate::picture::label::{Face, TextAnchor, width};
-use crate::picture::shape::Shape;
-use crate::query::replicas::failover::{FailoverOutcome, FailoverPhase, WRITER};
+use crate::shapes::geometry::{Curve, Point, Rect};
+use crate::shapes::label::{Face, TextAnchor, width};
+use crate::shapes::shape::Shape;
 
 /// The shares of a redirect's first beat at which the crown has arrived and the wire sets off, and at which that has arrived.
 pub(super) const CROWN_ARRIVES: f64 = 0.25;
@@ -20,12 +21,12 @@ const WIRE_ARRIVES: f64 = 0.75;
 
 /// Draws the timeout of a node that waits for the silent leader, as a ring on its rim. It is full when the step begins.
 pub(super) fn draw_ring(context: &Context<'_>, pen: &mut Pen<'_>, node: &NodeView, body: Rect) {
-    let (now, m) = (context.now, pen.m);
+    let (moment, m) = (context.moment, pen.sizes);
     if let Some(step) = &context.failover
         && step.phase == FailoverPhase::Timeout
-        && let Some(left_us) = timers::silence_left_us(now, node)
+        && let Some(left_us) = timers::silence_left_us(moment, node)
     {
-        let length_us = left_us + now.since_us(step.span_us.start);
+        let length_us = left_us + moment.elapsed_us(step.span_us.start);
         let r = (0.2 * body.h).max(0.5 * m.small);
         let at = Point::new(body.x + 0.5 * r, body.y);
         pen.circle("countdown", at, r);
@@ -40,7 +41,7 @@ pub(super) fn redirect_wire(context: &Context<'_>, wires: &mut [Wire]) -> Option
     let FailoverOutcome::Redirected(leader) = step.outcome else {
         return None;
     };
-    let progress = step.redirect_progress(context.now.now_us)?;
+    let progress = step.redirect_progress(context.moment.now_us)?;
     let old = context.layout.route(Place::Node(step.old_leader), WRITER)?;
     let ends = (Place::Node(leader), WRITER);
     let wire = wires.iter_mut().find(|wire| (wire.from, wire.to) == ends)?;
@@ -59,7 +60,7 @@ pub(super) fn redirect_wire(context: &Context<'_>, wires: &mut [Wire]) -> Option
 
 /// Draws the steps in a row, in the first corner that has room. The current one is filled. With little room, only it has its name.
 pub(super) fn draw_list(context: &Context<'_>, signs: &mut Signs<'_>) -> Option<()> {
-    let (step, m) = (context.failover.as_ref()?, signs.pen.m);
+    let (step, m) = (context.failover.as_ref()?, signs.pen.sizes);
     let names = [
         tr!(context: "a step of a failover", "1 Detect"),
         tr!(context: "a step of a failover", "2 Elect"),

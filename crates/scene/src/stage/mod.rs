@@ -7,32 +7,30 @@
 //! them. They all draw with `pen`, and get room for labels from `signs`. Live traffic has a picture of its own: see [`traffic`].
 
 pub(crate) mod backups;
-mod buttons;
+pub(crate) mod buttons;
 mod failover_steps;
+pub(crate) mod layout;
+pub mod messages;
 pub(crate) mod notes;
-mod pen;
+pub(crate) mod pen;
 pub(crate) mod people;
 mod picture;
 mod quorums;
-mod replicas;
+pub(crate) mod replicas;
 mod signs;
-pub mod traffic;
+pub(crate) mod text_alternative;
 mod wires;
 
+use narration::headline_violation;
 use replication::primitives::ids::Place;
 use replication::promise::Violation;
 use replication::run::Run;
+use run_index::{DisplayOptions, FailoverStep, Moment, Participants, RequestProgress};
 
-use crate::layout::{Cast, Layout};
-use crate::options::SceneOptions;
-use crate::picture::geometry::Rect;
-use crate::picture::label::{Face, TextAnchor};
-use crate::query::indexes::index::{EarlierWait, SceneIndex};
-use crate::query::moment::Moment;
-use crate::query::replicas::failover::FailoverStep;
-use crate::query::requests::exchange::Exchange;
-use crate::query::story::focus::Focus;
-use crate::query::story::harm::fresh_harm;
+use crate::index::{EarlierWait, SceneIndex};
+use crate::shapes::geometry::Rect;
+use crate::shapes::label::{Face, TextAnchor};
+use crate::stage::layout::{Cast, Layout};
 use pen::{Pen, Style};
 use quorums::Quorums;
 use replicas::changed::{self, Changes};
@@ -40,7 +38,6 @@ use replicas::failover;
 use signs::{Price, Signs};
 use wires::{arrows, cuts, two_reads};
 
-pub use crate::layout::draws_proxy;
 pub use buttons::{Button, Press};
 pub use picture::{Actor, Group, Stage, Wire};
 pub use replicas::cells::CellState;
@@ -55,7 +52,7 @@ pub fn stage(
     height: f64,
     selected_violation: Option<&Violation>,
 ) -> Stage {
-    let shows = SceneOptions::of(run.scenario());
+    let shows = DisplayOptions::of(run.scenario());
     stage_with(run, index, (width, height), selected_violation, shows)
 }
 
@@ -66,21 +63,21 @@ pub fn without_verdicts(
     size: (f64, f64),
     asked: Option<&Violation>,
 ) -> Stage {
-    let shows = SceneOptions::of(run.scenario()).with_verdicts(false);
+    let shows = DisplayOptions::of(run.scenario()).with_verdicts(false);
     stage_with(run, index, size, asked, shows)
 }
 
 /// What every part of the stage is drawn from.
 struct Context<'a> {
-    now: &'a Moment<'a>,
+    moment: &'a Moment<'a>,
     layout: &'a Layout,
-    focus: Focus,
+    focus: Participants,
     /// The violation whose victim has a red screen: the one in focus, or else the one that has just happened.
     violation: Option<&'a Violation>,
     /// How long a write took before the visitor's change.
     earlier_wait: Option<&'a EarlierWait>,
     /// The last operation of each client.
-    last: Vec<Option<Exchange>>,
+    last: Vec<Option<RequestProgress>>,
     quorums: Quorums,
     changes: Changes,
     /// The step of a failover that is under way.
@@ -91,7 +88,7 @@ impl Context<'_> {
     /// Whether a place is a person who has done nothing yet.
     fn is_idle(&self, place: Place) -> bool {
         matches!(place, Place::Client(client) if self.last[usize::from(client.0)].is_none())
-            && self.now.shows.idle_people
+            && self.moment.display.idle_people
     }
 }
 
@@ -101,36 +98,36 @@ pub(crate) fn stage_with(
     index: &SceneIndex,
     (width, height): (f64, f64),
     selected_violation: Option<&Violation>,
-    shows: SceneOptions,
+    shows: DisplayOptions,
 ) -> Stage {
-    let moment = &Moment::of(run, index).showing(shows);
+    let moment = &Moment::new(run, index).with_display(shows);
     let layout = index.layout(Cast::of(run.scenario(), shows), (width, height));
-    let involved = Focus::on(run, selected_violation);
+    let involved = Participants::on(run, selected_violation);
     // Where time has stopped for a violation, its victim's screen shows it, even if that person has gone on.
     let is_now = selected_violation
         .and_then(|it| moment.record(it.at))
         .is_some_and(|record| record.at == run.now());
     let lost = involved
         .lost
-        .and_then(|write| Some(moment.index.write(write)?.op));
+        .and_then(|write| Some(moment.index.writes.get(write)?.op));
     let harmed = involved
         .op
         .or(lost)
         .filter(|_| (is_now || shows.lasting_harm) && shows.verdicts);
     let last = moment.clients().iter().map(|client| {
         let invoked = match harmed.filter(|op| op.client == client.id) {
-            Some(op) => moment.index.op(op)?.invoked,
+            Some(op) => moment.index.requests.get(op)?.invoked,
             None => moment.last_op(client.id)?.invoked,
         };
-        Exchange::of(moment, invoked, None)
+        RequestProgress::of(moment, invoked, None)
     });
-    let shown_violation = selected_violation.or_else(|| fresh_harm(run, index));
+    let shown_violation = selected_violation.or_else(|| headline_violation(run, index));
     let mut context = Context {
-        now: moment,
+        moment,
         layout: &layout,
         quorums: Quorums::of(
             moment,
-            &Focus::on(
+            &Participants::on(
                 run,
                 if shows.verdicts {
                     shown_violation
@@ -150,7 +147,7 @@ pub(crate) fn stage_with(
     context.changes = Changes::of(&context);
     context.quorums.drop_outdated(&context.changes);
     let context = &context;
-    let m = &layout.metrics;
+    let m = &layout.sizes;
     let shown = moment.nodes().iter().take(layout.nodes.len());
     let mut nodes: Vec<Actor> = shown.map(|node| replicas::node(context, node)).collect();
     let people = moment.clients().iter();
@@ -211,13 +208,13 @@ fn draw_mechanisms(
     quorums::bars::draw(context, &mut signs.pen);
     failover_steps::redirect_wire(context, wires);
     failover_steps::draw_list(context, signs);
-    notes::outline_in_sync_set(context.now, nodes, ground, signs);
+    notes::outline_in_sync_set(context.moment, nodes, ground, signs);
     arrows::draw(context, wires, signs);
-    notes::chain::draw_arrows(context.now, wires, signs);
+    notes::chain::draw_arrows(context.moment, wires, signs);
     cuts::draw_crosses(context, wires, signs);
     failover::draw_undelivered(context, wires, signs);
     failover::draw_discard(context, wires, signs);
-    let handovers = notes::handovers(context.now);
+    let handovers = notes::handovers(context.moment);
     notes::draw_handovers(context, &handovers, ground, signs);
     changed::draw_tags(context, nodes, wires, signs);
     two_reads::draw_tags(context, wires, signs);

@@ -2,22 +2,22 @@
 
 use super::people::screen::Shown;
 use super::signs::Spot;
-use crate::layout::Sizes;
-use crate::picture::geometry::{Point, Rect};
-use crate::picture::label::{Face, TextAnchor, fit, lines, width};
-use crate::picture::shape::{Form, Shape};
-use crate::query::story::values::class_of;
+use crate::appearance::hue_class_or_grey;
+use crate::shapes::geometry::{Point, Rect};
+use crate::shapes::label::{Face, TextAnchor, fit, lines, width};
+use crate::shapes::shape::{Form, Shape};
+use crate::stage::layout::Sizes;
 
 /// Shapes that are being drawn, from the bottom up.
-pub(super) struct Pen<'a> {
-    pub m: &'a Sizes,
+pub(crate) struct Pen<'a> {
+    pub sizes: &'a Sizes,
     pub shapes: Vec<Shape>,
 }
 
 impl<'a> Pen<'a> {
     pub fn new(m: &'a Sizes) -> Self {
         let shapes = Vec::new();
-        Pen { m, shapes }
+        Pen { sizes: m, shapes }
     }
 
     pub fn rect(&mut self, class: &str, at: Rect, radius: f64) {
@@ -57,7 +57,7 @@ impl<'a> Pen<'a> {
     /// A note in small type.
     pub fn note(&mut self, class: &str, within: Rect, anchor: TextAnchor, text: &str) -> f64 {
         self.text(
-            Style(Face::Plain, self.m.small, class),
+            Style(Face::Plain, self.sizes.small, class),
             within,
             anchor,
             text,
@@ -66,9 +66,10 @@ impl<'a> Pen<'a> {
 
     /// A name, in small type if it is too long for the usual one.
     pub fn name(&mut self, within: Rect, anchor: TextAnchor, name: &str) -> f64 {
-        let size = match width(name, Face::Title, self.m.name) <= within.w {
-            true => self.m.name,
-            false => self.m.small,
+        let size = if width(name, Face::Title, self.sizes.name) <= within.w {
+            self.sizes.name
+        } else {
+            self.sizes.small
         };
         self.text(Style(Face::Title, size, "name"), within, anchor, name)
     }
@@ -77,7 +78,7 @@ impl<'a> Pen<'a> {
     pub fn value(&mut self, class: &str, within: Rect, text: &str) {
         let Sizes {
             value, name, small, ..
-        } = *self.m;
+        } = *self.sizes;
         let fits =
             |size: &f64| width(text, Face::Title, *size) <= within.w && 1.1 * size <= within.h;
         let size = [value, name, small].into_iter().find(fits);
@@ -109,9 +110,9 @@ impl<'a> Pen<'a> {
         within: Rect,
         texts: impl ExactSizeIterator<Item = &'t str>,
     ) -> (usize, usize) {
-        let (count, small) = (texts.len(), self.m.small);
+        let (count, small) = (texts.len(), self.sizes.small);
         let widest = texts.fold(0.0, |most, text| width(text, Face::Plain, small).max(most));
-        let is_stacked = (widest + self.m.gap) * count as f64 > within.w
+        let is_stacked = (widest + self.sizes.gap) * count as f64 > within.w
             && within.h >= 1.15 * small * count as f64;
         if is_stacked { (1, count) } else { (count, 1) }
     }
@@ -124,19 +125,19 @@ impl<'a> Pen<'a> {
 
     /// The size of such a tag.
     pub fn tag_size(&self, text: &str) -> (f64, f64) {
-        let Sizes { small, line, .. } = *self.m;
+        let Sizes { small, line, .. } = *self.sizes;
         (width(text, Face::Plain, small) + 0.8 * small, 0.92 * line)
     }
 
     /// A word and a value in one outline. `subject` and `tone` are its classes.
-    pub fn value_tag(
+    pub(super) fn value_tag(
         &mut self,
         (subject, tone): (&str, &str),
         spot: &Spot,
         word: &str,
         (text, hue): &Shown,
     ) {
-        let (at, hue) = (spot.at, class_of(*hue));
+        let (at, hue) = (spot.at, hue_class_or_grey(*hue));
         self.tether(tone, spot);
         self.rect(&format!("tag-body {subject} {tone}"), at, 0.5 * at.h);
         let left = Rect {
@@ -146,19 +147,23 @@ impl<'a> Pen<'a> {
         self.note(&format!("tag {tone}"), left, TextAnchor::Middle, word);
         let pill = Rect::new(left.right(), at.y + 3.0, at.w - left.w - 3.0, at.h - 6.0);
         self.rect(&format!("pill {subject} {hue}"), pill, 0.5 * pill.h);
-        let style = Style(Face::Title, self.m.small, &format!("noted on-hue {hue}"));
+        let style = Style(
+            Face::Title,
+            self.sizes.small,
+            &format!("noted on-hue {hue}"),
+        );
         self.text(style, pill, TextAnchor::Middle, text);
     }
 
     /// The size of such a tag.
     pub fn value_tag_size(&self, word: &str, value: &str) -> (f64, f64) {
-        let Sizes { small, line, .. } = *self.m;
+        let Sizes { small, line, .. } = *self.sizes;
         let value_w = (width(value, Face::Title, small) + small).min(9.0 * small);
         (self.tag_size(word).0 + value_w + 3.0, line + 4.0)
     }
 
     /// The line from a sign to what it belongs to, if it needs one.
-    pub fn tether(&mut self, tone: &str, spot: &Spot) {
+    pub(super) fn tether(&mut self, tone: &str, spot: &Spot) {
         if let Some(d) = &spot.tether {
             self.path(&format!("tether {tone}"), d.clone());
         }
@@ -167,14 +172,14 @@ impl<'a> Pen<'a> {
 
 /// The face, the size and the classes of a text.
 #[derive(Clone, Copy)]
-pub(super) struct Style<'a>(pub Face, pub f64, pub &'a str);
+pub(crate) struct Style<'a>(pub Face, pub f64, pub &'a str);
 
 /// How much wider a text can get while a time in it runs. With this much room, it need not move for each digit.
 pub(super) fn slack(text: &str, size: f64) -> f64 {
     let words: Vec<&str> = text.split(' ').collect();
     let lacks = |pair: &[&str]| {
-        let [widest, now] = ["000 ms", &pair.join(" ")].map(|it| width(it, Face::Plain, size));
-        let more = widest - now;
+        let [widest, moment] = ["000 ms", &pair.join(" ")].map(|it| width(it, Face::Plain, size));
+        let more = widest - moment;
         matches!(pair[1], "s" | "ms").then_some(more.max(0.0))
     };
     words.windows(2).find_map(lacks).unwrap_or(0.0)

@@ -6,9 +6,9 @@ use std::rc::Rc;
 
 use replication::primitives::ids::{ClientId, NodeId, Place};
 
-use crate::layout::Layout;
-use crate::picture::geometry::{Curve, Rect};
-use crate::picture::shape::Shape;
+use crate::shapes::geometry::{Curve, Rect};
+use crate::shapes::shape::Shape;
+use crate::stage::layout::Layout;
 
 /// The stage at a moment.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -31,7 +31,7 @@ pub struct Stage {
     pub signs: Vec<Shape>,
     /// The positions of everything, for messages and buttons.
     pub(crate) layout: Rc<Layout>,
-    /// Whether it has [verdicts](crate::SceneOptions::verdicts), so that its messages may have them too.
+    /// Whether it has [verdicts](run_index::DisplayOptions::verdicts), so that its messages may have them too.
     pub(crate) has_verdicts: bool,
 }
 

@@ -5,9 +5,9 @@
 
 use super::pen::Pen;
 use super::picture::{Actor, Wire};
-use crate::layout::{Layout, TARGET};
-use crate::picture::geometry::{Curve, Point, Rect, path};
-use crate::picture::shape::Shape;
+use crate::shapes::geometry::{Curve, Point, Rect, path};
+use crate::shapes::shape::Shape;
+use crate::stage::layout::{Layout, TARGET};
 
 /// What a sign would cover, the cheapest first.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -88,7 +88,7 @@ impl<'a> Signs<'a> {
     /// No signs yet, on a stage with these nodes and people.
     pub fn among(layout: &'a Layout, actors: [&[Actor]; 2]) -> Self {
         let mut signs = Signs {
-            pen: Pen::new(&layout.metrics),
+            pen: Pen::new(&layout.sizes),
             layout,
             taken: Vec::new(),
             ways: Vec::new(),
@@ -105,7 +105,7 @@ impl<'a> Signs<'a> {
     /// Keeps signs away from these wires, and from what has no shape with bounds: crowns, buttons, borders, and
     /// screens that are still to come.
     pub fn avoid_wires(&mut self, wires: &[Wire]) {
-        let (layout, gap) = (self.layout, self.pen.m.gap);
+        let (layout, gap) = (self.layout, self.pen.sizes.gap);
         self.reserve(layout.bars);
         for seat in &layout.people {
             self.reserve(seat.buttons);
@@ -198,7 +198,7 @@ impl<'a> Signs<'a> {
         for (curve, price) in std::mem::take(&mut self.ways) {
             self.avoid_pieces(curve, price);
         }
-        let line = self.pen.m.line;
+        let line = self.pen.sizes.line;
         let (mut least, mut best) = (f64::MAX, None);
         for (form, size) in sizes.iter().enumerate() {
             if sizes[..form]
@@ -225,7 +225,7 @@ impl<'a> Signs<'a> {
 
     /// The best free place of a size, with its cost in pixels, if that is less than `least`.
     fn nearest(&self, wish: &Wish<'_>, (w, h): (f64, f64), mut least: f64) -> Option<(f64, Rect)> {
-        let (line, stage) = (self.pen.m.line, self.layout.stage.grown(-2.0));
+        let (line, stage) = (self.pen.sizes.line, self.layout.stage.grown(-2.0));
         let reach = line
             * if wish.urgency == Urgency::High {
                 REACH.1
@@ -357,9 +357,12 @@ fn bits(mut set: u64) -> impl Iterator<Item = usize> {
 
 /// The ends of the shortest line from a sign to the nearest of the things that it belongs to.
 fn link(sign: Rect, owners: &[Rect]) -> (Point, Point) {
-    let nearer = |one: Rect, other: Rect| match sign.gap(one) <= sign.gap(other) {
-        true => one,
-        false => other,
+    let nearer = |one: Rect, other: Rect| {
+        if sign.gap(one) <= sign.gap(other) {
+            one
+        } else {
+            other
+        }
     };
     let owner = owners.iter().copied().reduce(nearer).unwrap_or(sign);
     let from = sign.closest(owner.centre());

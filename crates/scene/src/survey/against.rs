@@ -1,11 +1,11 @@
 //! What one choice gives, and what it costs, compared with another.
 
+use narration::quantity::{duration, listed};
 use replication::survey::{Estimate, Period, Proportion, Staleness, Survey, Timed};
 use text::language::{joined, name};
 use text::{msg, tr};
 
 use super::{lasted, percent};
-use crate::quantity::{duration, listed};
 
 /// A quantity that is better if it is smaller.
 struct Quantity {
@@ -35,9 +35,10 @@ fn at_one_moment(survey: &Survey, beside: &Survey) -> Option<Estimate> {
 /// Usual reads are compared if both surveys have some, and if any of them is stale.
 fn period(one: &Survey, other: &Survey) -> Period {
     let usual = [one, other].map(|survey| survey.seen(Period::Usual).stale);
-    match usual.iter().all(|stale| stale.tests > 0) && usual.iter().any(|stale| stale.hits > 0) {
-        true => Period::Usual,
-        false => Period::Whole,
+    if usual.iter().all(|stale| stale.tests > 0) && usual.iter().any(|stale| stale.hits > 0) {
+        Period::Usual
+    } else {
+        Period::Whole
     }
 }
 
@@ -195,9 +196,10 @@ pub fn against(first: &Survey, second: &Survey, is_as_long: bool) -> Vec<String>
     let mut sides = [Vec::new(), Vec::new()];
     let regions = Survey::regions_of(&[first, second]);
     for quantity in &QUANTITIES[if is_as_long { 0 } else { OF_LENGTH }..] {
-        let regions = match quantity.has_regions {
-            true => &regions[..],
-            false => &[None],
+        let regions = if quantity.has_regions {
+            &regions[..]
+        } else {
+            &[None]
         };
         let mut values = [Vec::new(), Vec::new()];
         for region in regions.iter().copied() {

@@ -1,12 +1,12 @@
 //! What a reader has to know beside the figures: what they assume, and the most important warnings.
 
+use narration::quantity::listed;
 use replication::survey::Survey;
 use replication::warning::Warning;
 use text::language::sentences;
 use text::{msg, tr};
 
 use super::{Cell, RowGroup, SurveyRow};
-use crate::quantity::listed;
 
 /// With more warnings than this, people read none.
 const WARNINGS_MAX: usize = 3;
@@ -49,13 +49,16 @@ pub fn warnings(surveys: &[&Survey], names: &[String]) -> Vec<Warning> {
             }
         }
     }
-    let said = |(warning, about): &(Warning, Vec<&String>)| match about.len() < surveys.len() {
-        true => tr!(
-            "{designs}: {warning}",
-            designs = listed(about),
-            warning = warning.message
-        ),
-        false => warning.message.clone(),
+    let said = |(warning, about): &(Warning, Vec<&String>)| {
+        if about.len() < surveys.len() {
+            tr!(
+                "{designs}: {warning}",
+                designs = listed(about),
+                warning = warning.message
+            )
+        } else {
+            warning.message.clone()
+        }
     };
     let kinds = all.chunk_by(|one, other| one.0.kind == other.0.kind);
     let joined = kinds.take(WARNINGS_MAX).map(|of_kind| {

@@ -1,10 +1,9 @@
 //! Single results as text, with their ranges.
 
+use narration::quantity::{decimal, duration};
 use replication::survey::{Estimate, PerRun, Proportion, StalenessPoint, Survey};
 use text::language::joined;
 use text::tr;
-
-use crate::quantity::{decimal, duration};
 
 /// One result of one of the settings.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -44,9 +43,10 @@ pub(super) fn missed(point: Option<StalenessPoint>, when: &str) -> Cell {
         return Cell::default();
     };
     let (value, range) = percent(Some(point.share));
-    let outages = match point.is_of_outages() {
-        true => tr!("mostly during outages"),
-        false => "",
+    let outages = if point.is_of_outages() {
+        tr!("mostly during outages")
+    } else {
+        ""
     };
     let range = [&range, when, outages]
         .into_iter()
@@ -71,9 +71,10 @@ pub(super) fn part((count, all): (u64, u64)) -> Cell {
 
 /// How long an outage or a wait was: "at least 2 s" if some run ended too soon to tell.
 pub(super) fn lasted(runs: &PerRun, us: u64) -> String {
-    match runs.is_at_least(us) {
-        true => tr!("at least {time}", time = duration(us)),
-        false => duration(us),
+    if runs.is_at_least(us) {
+        tr!("at least {time}", time = duration(us))
+    } else {
+        duration(us)
     }
 }
 
@@ -94,15 +95,14 @@ pub fn share(share: &Proportion) -> Cell {
 pub(super) fn time(survey: &Survey, estimate: Option<Estimate>) -> Cell {
     let patience_us = survey.premises.patience_us.unwrap_or_default();
     estimate.map_or_else(Cell::default, |estimate| {
-        match survey.is_given_up(estimate.value as u64) {
-            true => Cell::plain(
-                tr!(context: "longer than", "over {time}", time = duration(patience_us)),
-            ),
-            false => Cell {
+        if survey.is_given_up(estimate.value as u64) {
+            Cell::plain(tr!(context: "longer than", "over {time}", time = duration(patience_us)))
+        } else {
+            Cell {
                 value: duration(estimate.value as u64),
                 range: time_range(estimate),
                 seed: None,
-            },
+            }
         }
     })
 }

@@ -9,7 +9,7 @@ use text::{msg, tr};
 
 use super::cells::{lasted, percent, time};
 use super::scale::{Linear, Logarithmic, Tick, Unit};
-use crate::picture::geometry::path;
+use crate::shapes::geometry::path;
 
 /// How many points a curve needs. With fewer, bars are easier to read.
 const POINTS_MIN: usize = 3;
@@ -188,9 +188,10 @@ fn stale(surveys: &[&Survey]) -> DesignChart {
 
 fn latency(surveys: &[&Survey], fails: bool) -> DesignChart {
     // The median of all regions together can be a time that no client sees.
-    let subtitle = match surveys.iter().any(|survey| !survey.regions.is_empty()) {
-        true => tr!("median and p99 in the slowest region"),
-        false => tr!("median and p99"),
+    let subtitle = if surveys.iter().any(|survey| !survey.regions.is_empty()) {
+        tr!("median and p99 in the slowest region")
+    } else {
+        tr!("median and p99")
     };
     let subtitle = until(subtitle, fails);
     bars(
@@ -244,9 +245,10 @@ fn outage(surveys: &[&Survey]) -> DesignChart {
     let subtitle = tr!("longest in a run: median and p99").to_owned();
     let title = msg!("Time without service");
     bars(title, subtitle, Unit::Microseconds, surveys, &|survey| {
-        let who = match survey.premises.client_regions > 1 {
-            true => tr!("outage in a region"),
-            false => tr!("write outage"),
+        let who = if survey.premises.client_regions > 1 {
+            tr!("outage in a region")
+        } else {
+            tr!("write outage")
         };
         vec![
             per_run(who, &survey.longest_outage_us),
@@ -285,9 +287,10 @@ fn median(
     Measured {
         reading: Reading {
             label,
-            note: match p99 == said {
-                true => String::new(),
-                false => format!("p99 {p99}"),
+            note: if p99 == said {
+                String::new()
+            } else {
+                format!("p99 {p99}")
             },
             value: said,
             ..Reading::default()
@@ -354,8 +357,9 @@ fn bars(
 
 /// A subtitle, which says that the chart ends at the first fault if there is one.
 fn until(subtitle: &str, fails: bool) -> String {
-    match fails {
-        true => tr!("{subtitle}, until something fails"),
-        false => subtitle.to_owned(),
+    if fails {
+        tr!("{subtitle}, until something fails")
+    } else {
+        subtitle.to_owned()
     }
 }

@@ -1,5 +1,7 @@
 //! The settings that results depend on most, in words. Designs may differ in more than the reader has chosen.
 
+use narration::phrases::settings::{ack_name, quorum_scope_words, reads_name};
+use narration::quantity::{decimal, duration};
 use replication::primitives::ids::{NodeId, Place};
 use replication::scenario::{Intervention, ProtocolKind, ReadPolicy, Scenario};
 use replication::survey::Survey;
@@ -8,8 +10,6 @@ use text::{msg, tr, trn};
 
 use super::cells::with_commas;
 use super::{Cell, RowGroup, SurveyRow};
-use crate::phrases::settings::{ack_name, quorum_scope_words, reads_name};
-use crate::quantity::{decimal, duration};
 
 /// The title of these rows. They are known before any run is made.
 pub const DESIGNS: &str = msg!("What is compared");
@@ -149,9 +149,12 @@ fn clients(scenario: &Scenario, survey: &Survey) -> Vec<String> {
         "{writes} writes/s to {keys} key",
         "{writes} writes/s to {keys} keys"
     );
-    Vec::from_iter((per_s > 0.0).then(|| match keys > 1 {
-        true => tr!("{load}; a client reads all its keys at once"),
-        false => load,
+    Vec::from_iter((per_s > 0.0).then(|| {
+        if keys > 1 {
+            tr!("{load}; a client reads all its keys at once")
+        } else {
+            load
+        }
     }))
 }
 
@@ -164,9 +167,10 @@ fn run(scenario: &Scenario, Survey { premises, .. }: &Survey) -> Vec<String> {
     });
     if let Some((is_exact, entry)) = crash {
         let time = duration(entry.at.0);
-        words.push(match is_exact {
-            true => tr!("crash at {time}"),
-            false => tr!("crash after {time}"),
+        words.push(if is_exact {
+            tr!("crash at {time}")
+        } else {
+            tr!("crash after {time}")
         });
         // Some systems notice a crash sooner than silence.
         let failover_us = premises.silence_us.and(scenario.patience_us(entry));

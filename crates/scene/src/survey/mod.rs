@@ -13,13 +13,12 @@ mod table;
 mod tests;
 mod unsure;
 
+use narration::phrases::promises::unsure_words;
+use narration::quantity::listed;
 use replication::promise::Promise;
 use replication::survey::{Period, Survey};
 use text::language::tr_with;
 use text::{msg, tr, trn};
-
-use crate::phrases::promises::unsure_words;
-use crate::quantity::listed;
 
 pub use against::against;
 pub use caveats::{assumptions, warnings};
@@ -85,9 +84,10 @@ pub fn sentences(
         failed.map(|(what, failed)| tr_with(what, &[("percent", &percent(failed.estimate()).0)]));
     let failed = listed(&failed.collect::<Vec<String>>());
     let failed = (!failed.is_empty()).then(|| {
-        let length = match survey.has_faults() {
-            true => tr!("That share depends on how long the runs are."),
-            false => "",
+        let length = if survey.has_faults() {
+            tr!("That share depends on how long the runs are.")
+        } else {
+            ""
         };
         text::language::sentences(&[
             &tr!("{failed} fail: they are refused or get no answer."),
@@ -117,9 +117,10 @@ fn of_reads(survey: &Survey, all: &[&Survey]) -> [Option<String>; 3] {
         (worst.share.low > told.share.high).then(|| {
             let (missed, range) = percent(Some(worst.share));
             let after = after(&worst);
-            match worst.is_of_outages() {
-true => tr!("Later reads can be worse: {after} after it, {missed} miss it ({range}), mostly during outages."),
-false => tr!("Later reads can be worse: {after} after it, {missed} miss it ({range})."),
+            if worst.is_of_outages() {
+tr!("Later reads can be worse: {after} after it, {missed} miss it ({range}), mostly during outages.")
+} else {
+tr!("Later reads can be worse: {after} after it, {missed} miss it ({range}).")
 }
         })
     });

@@ -1,6 +1,6 @@
 //! The scales of charts. A place on a scale is in percent of its length, so a chart fits any width.
 
-use crate::quantity::{decimal, duration};
+use narration::quantity::{decimal, duration};
 
 /// A labelled place on a scale.
 #[derive(Clone, Debug, PartialEq)]

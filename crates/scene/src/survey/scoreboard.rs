@@ -1,12 +1,12 @@
 //! Designs at a glance: one number for each design and each question, and what these numbers say together.
 
+use narration::quantity::duration;
 use replication::promise::Promise;
 use replication::survey::{Period, Proportion, Survey, Timed};
 use text::{msg, tr, trn};
 
 use super::cells::{rounded_percent, time};
 use super::charts::slowest;
-use crate::quantity::duration;
 
 /// The questions. Less is always better.
 pub const SCORES: [&str; 5] = [
@@ -214,9 +214,10 @@ fn outage(survey: &Survey) -> Score {
         return share(&runs.some, "");
     };
     Score {
-        value: match runs.is_at_least(us) {
-            true => format!("≥ {}", duration(us)),
-            false => duration(us),
+        value: if runs.is_at_least(us) {
+            format!("≥ {}", duration(us))
+        } else {
+            duration(us)
         },
         note: match () {
             () if runs.some.hits < runs.some.tests

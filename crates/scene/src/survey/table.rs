@@ -1,5 +1,6 @@
 //! The results of several settings, side by side: the one table of the page and the command line.
 
+use narration::quantity::duration;
 use replication::promise::Promise;
 use replication::survey::{
     AFTER_US, BUDGETS_US, LATE_US, MOMENTS_US, PerRun, Period, Survey, Timed,
@@ -9,7 +10,6 @@ use text::{msg, tr};
 
 use super::cells::{Cell, after, between, lasted, missed, part, share, time};
 use super::figures::{self, Figure, PERCENTILES, Shown, Source, stats};
-use crate::quantity::duration;
 
 /// Rows that belong together.
 #[derive(Clone, Debug, PartialEq)]
@@ -46,12 +46,13 @@ pub fn table(surveys: &[&Survey], with_details: bool) -> Vec<RowGroup> {
         surveys,
         groups: Vec::new(),
     };
-    let [misses, takes] = match table.any(&Survey::has_faults) {
-        true => [
+    let [misses, takes] = if table.any(&Survey::has_faults) {
+        [
             msg!("Until something fails: reads that miss a write"),
             msg!("Until something fails: how long it takes"),
-        ],
-        false => [msg!("Reads that miss a write"), msg!("How long it takes")],
+        ]
+    } else {
+        [msg!("Reads that miss a write"), msg!("How long it takes")]
     };
     let [any_after, own_after, any, own, ages] = figures::READS;
     let reads = [own, own_after, any, any_after, ages];
@@ -170,9 +171,12 @@ impl Table<'_> {
             _ => tr(figure.label),
         };
         let is_always = figure.shown == Shown::Always;
-        let amount = |runs: &PerRun, value: u64| match figure.is_time() {
-            true => lasted(runs, value),
-            false => value.to_string(),
+        let amount = |runs: &PerRun, value: u64| {
+            if figure.is_time() {
+                lasted(runs, value)
+            } else {
+                value.to_string()
+            }
         };
         match figure.source {
             Source::Curve(of) => {

@@ -12,8 +12,7 @@ use replication::primitives::time::SimTime;
 use replication::run::Run;
 use replication::scenario::Does;
 use replication::trace::{Action, Kind, Record};
-
-use crate::query::story::beats::told_breaks;
+use run_index::first_relevant_violations;
 
 /// Two people may act in another order in the second run, but time can't go back. Then the anchors with the greatest
 /// total weight stay. These are the weights.
@@ -111,7 +110,7 @@ impl Alignment {
 
 /// The events of a run that it may share with another one, sorted by their keys.
 fn landmarks(run: &dyn Run, other: &dyn Run) -> Vec<Landmark> {
-    let breaks: Vec<SimTime> = told_breaks(run)
+    let breaks: Vec<SimTime> = first_relevant_violations(run)
         .map(|violation| run.records()[violation.at.index()].at)
         .collect();
     let people = run.scenario().clients.len();

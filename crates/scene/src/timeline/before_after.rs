@@ -1,5 +1,6 @@
 //! The strip of a replay: the same write and the same read after a change and before it, on one axis of model time.
 
+use narration::quantity::wait_words;
 use replication::primitives::ids::OpId;
 use replication::primitives::time::SimTime;
 use text::tr;
@@ -7,8 +8,7 @@ use text::tr;
 use super::operations::{LaneOp, STRIP_TYPE, label_width};
 use super::scale::Scale;
 use super::strip::{BarKind, GAP, LANE_HEIGHT, Strip, StripBar, StripLane, StripSource};
-use crate::picture::label::{Face, fit, width};
-use crate::quantity::wait_words;
+use crate::shapes::label::{Face, fit, width};
 
 /// The shares of the strip's width that names and a read may have, and that the rest of the run has.
 const NAMES_SHARE: f64 = 0.48;

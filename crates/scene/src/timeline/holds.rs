@@ -4,9 +4,7 @@ use std::ops::Range;
 
 use replication::primitives::ordered::sort_by_key;
 use replication::run::Run;
-
-use crate::query::replicas::failover::{FailoverPhase, FailoverStep, is_of_election};
-use crate::records::Message;
+use run_index::{FailoverPhase, FailoverStep, Message, is_of_election};
 
 /// How long a step is on the screen, in milliseconds.
 const STEP_MS: f64 = 2_600.0;

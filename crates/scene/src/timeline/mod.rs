@@ -10,18 +10,19 @@ mod strip;
 
 use std::mem::discriminant;
 
+use narration::phrases::events::words;
+use narration::quantity::timestamp;
 use replication::primitives::ordered::sort_by_key;
 use replication::primitives::time::SimTime;
 use replication::promise::Promise;
 use replication::run::Run;
 use replication::trace::{Kept, Kind, Outcome, Seq};
+use run_index::Moment;
 use text::tr;
 
-use crate::phrases::events::words;
-use crate::picture::tone::Tone;
-use crate::quantity::moment;
-use crate::query::indexes::index::SceneIndex;
-use crate::query::moment::Moment;
+use crate::index::SceneIndex;
+use crate::shapes::tone::Tone;
+
 pub use alignment::Alignment;
 pub use operations::label_width;
 pub use pacing::{Pacing, hop_us};
@@ -109,7 +110,7 @@ pub fn markers(run: &dyn Run, index: &SceneIndex) -> Vec<Marker> {
                 more: 0,
             })
         });
-    let turned = index.trace.turns().iter().filter_map(|seq| {
+    let turned = index.events.state_changes().iter().filter_map(|seq| {
         let record = records.get(seq.index())?;
         let (kind, tone) = turn(&record.kind)?;
         Some(Found {
@@ -125,12 +126,12 @@ pub fn markers(run: &dyn Run, index: &SceneIndex) -> Vec<Marker> {
     sort_by_key(&mut found, |found| (found.at_us, found.seq.0.into()));
     // This comes before markers get their words, because there may be thousands.
     let found = thinned_out(found, length_us(run) / MARKERS_SIDE_BY_SIDE);
-    let now = Moment::of(run, index);
+    let moment = Moment::new(run, index);
     let marker = |found: Found| {
         let violation = found.violation.and_then(|i| run.violations().get(i));
         let words = match violation {
             Some(violation) => violation.title.clone(),
-            None => words(&now, found.seq).unwrap_or_default(),
+            None => words(&moment, found.seq).unwrap_or_default(),
         };
         let words = match found.more {
             0 => words,
@@ -141,7 +142,7 @@ pub fn markers(run: &dyn Run, index: &SceneIndex) -> Vec<Marker> {
             at_us: found.at_us,
             kind: found.kind,
             tone: found.tone,
-            words: tr!("{at}: {words}", at = moment(found.at_us)),
+            words: tr!("{at}: {words}", at = timestamp(found.at_us)),
         }
     };
     found.into_iter().map(marker).collect()
@@ -163,8 +164,8 @@ struct Found {
 pub fn turns_so_far(run: &dyn Run, index: &SceneIndex) -> usize {
     let happened = run.happened();
     index
-        .trace
-        .turns()
+        .events
+        .state_changes()
         .partition_point(|seq| seq.index() < happened)
 }
 
@@ -172,7 +173,7 @@ pub fn turns_so_far(run: &dyn Run, index: &SceneIndex) -> usize {
 pub fn next_event(run: &dyn Run, index: &SceneIndex, at: SimTime) -> Option<SimTime> {
     let records = run.records();
     let time = |seq: &Seq| records.get(seq.index()).map(|record| record.at);
-    let loud = index.trace.loud();
+    let loud = index.events.stops();
     let next = loud.partition_point(|seq| time(seq).is_some_and(|time| time <= at));
     time(loud.get(next)?)
 }
@@ -181,7 +182,7 @@ pub fn next_event(run: &dyn Run, index: &SceneIndex, at: SimTime) -> Option<SimT
 pub fn previous_event(run: &dyn Run, index: &SceneIndex, at: SimTime) -> Option<SimTime> {
     let records = run.records();
     let time = |seq: &Seq| records.get(seq.index()).map(|record| record.at);
-    let loud = index.trace.loud();
+    let loud = index.events.stops();
     let next = loud.partition_point(|seq| time(seq).is_some_and(|time| time < at));
     time(loud.get(next.checked_sub(1)?)?)
 }

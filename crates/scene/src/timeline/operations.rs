@@ -3,20 +3,20 @@
 use std::cell::OnceCell;
 use std::ops::Range;
 
+use narration::Wording;
 use replication::primitives::ids::{Change, ClientId, Held, KeyId, OpId, Value, WriteId};
 use replication::primitives::ordered::sort_by_key;
 use replication::primitives::time::SimTime;
 use replication::scenario::Does;
 use replication::trace::{Action, Kind, Outcome, Record};
+use run_index::{Moment, Request, RequestEnd, Values};
 use text::language::joined;
 use text::tr;
 
 use super::strip::{BarKind, StripSource};
-use crate::options::Values;
-use crate::picture::label::{Face, fit, width};
-use crate::picture::tone::Hue;
-use crate::query::indexes::trace_index::OpFacts;
-use crate::query::moment::Moment;
+use crate::appearance::Appearance;
+use crate::shapes::label::{Face, fit, width};
+use crate::shapes::tone::Hue;
 
 /// The size of the strip's type, in pixels.
 pub(super) const STRIP_TYPE: f64 = 12.0;
@@ -29,7 +29,7 @@ const CROSS: &str = " ✗";
 pub(super) struct LaneOp<'a> {
     /// The number of its run.
     run: usize,
-    facts: &'a OpFacts,
+    facts: &'a Request,
     /// The place of the cursor at its start, in microseconds.
     pub from_us: u64,
     /// The same at its end. It is later than the start, and earlier than the start of the next one in the lane.
@@ -60,16 +60,16 @@ pub(super) fn near<'a>(
     count: usize,
 ) -> Vec<LaneOp<'a>> {
     let (run, index) = source.runs[number];
-    let records = &run.records()[..index.trace.known()];
+    let records = &run.records()[..index.record_count()];
     let place_us = |record: &Record| source.pacing.cursor(number, record.at).0;
     let here = records.partition_point(|record| place_us(record) <= cursor.0);
     let of_person = |person: usize| {
         let client = ClientId(person as u8);
-        let earlier = index.trace.ops_back(client, here).take(count);
-        earlier.chain(index.trace.ops_from(client, here).take(count))
+        let earlier = index.requests.newest_first(client, here).take(count);
+        earlier.chain(index.requests.upcoming(client, here).take(count))
     };
-    let placed = |facts: &'a OpFacts| {
-        let end = facts.ended.map(|(end, _)| end.index());
+    let placed = |facts: &'a Request| {
+        let end = facts.end.map(|end| end.seq.index());
         LaneOp {
             run: number,
             facts,
@@ -78,7 +78,7 @@ pub(super) fn near<'a>(
             look: OnceCell::new(),
         }
     };
-    let mut all: Vec<&OpFacts> = people.flat_map(of_person).collect();
+    let mut all: Vec<&Request> = people.flat_map(of_person).collect();
     sort_by_key(&mut all, |facts| (0, facts.invoked.0.into()));
     let mut ops: Vec<LaneOp<'a>> = Vec::new();
     for mut op in all.into_iter().map(placed) {
@@ -95,10 +95,9 @@ pub(super) fn near<'a>(
 impl<'a> LaneOp<'a> {
     /// An operation of the run with this number, by that run's own clock. `None` unless it has ended.
     pub fn of(source: &StripSource<'a>, number: usize, op: OpId) -> Option<Self> {
-        let (run, index) = source.runs[number];
-        let facts = index.trace.op(op)?;
-        let [from_us, until_us] =
-            [facts.invoked, facts.ended?.0].map(|seq| run.records()[seq.index()].at.0);
+        let (_, index) = source.runs[number];
+        let facts = index.requests.get(op)?;
+        let (from_us, until_us) = (facts.start_us, facts.end?.at_us);
         Some(LaneOp {
             run: number,
             facts,
@@ -115,9 +114,9 @@ impl<'a> LaneOp<'a> {
 
     fn find_look(&self, source: &StripSource<'_>, width_max: f64) -> BarLook {
         let (run, index) = source.runs[self.run];
-        let now = Moment::of(run, index);
-        let outcome = self.facts.ended.map(|(_, outcome)| outcome);
-        let seen = self.seen(&now);
+        let moment = Moment::new(run, index);
+        let outcome = self.facts.end.map(|end| end.outcome);
+        let seen = self.seen(&moment);
         let (kind, sign) = match (outcome, self.facts.action) {
             (Some(Outcome::Written { .. }), _) => (BarKind::Write, ""),
             (Some(Outcome::Answered), _) if self.is_broken(source) => (BarKind::Broken, CROSS),
@@ -129,18 +128,18 @@ impl<'a> LaneOp<'a> {
             (Some(Outcome::Refused), _) => tr!(context: "a request", "refused").to_owned(),
             (Some(Outcome::PositionLost), _) => tr!("position lost").to_owned(),
             (_, Action::Write { write, key, change }) => {
-                writes(&now, write, change, names_keys.then_some(key))
+                writes(&moment, write, change, names_keys.then_some(key))
             }
             (Some(Outcome::Answered), _) => {
-                tr!(context: "what a person gets", "reads {values}", values = values_read(&now, &seen, names_keys))
+                tr!(context: "what a person gets", "reads {values}", values = values_read(&moment, &seen, names_keys))
             }
             _ => tr!("no answer").to_owned(),
         };
         let needs = |words: &str| label_width(words) + label_width(sign) + PADDING;
         // "Alice writes Alice" says nothing without its key.
         let writes_a_name = matches!(self.facts.action, Action::Write { write, .. }
-            if now.names.clients.contains(&now.written(write)));
-        let with_keys = (now.names.keys.len() > 1 || writes_a_name).then(|| words(true));
+            if moment.names.clients.contains(&moment.result_label(write)));
+        let with_keys = (moment.names.keys.len() > 1 || writes_a_name).then(|| words(true));
         let words = with_keys
             .filter(|words| needs(words) <= width_max)
             .unwrap_or_else(|| words(false));
@@ -150,24 +149,29 @@ impl<'a> LaneOp<'a> {
         };
         BarLook {
             kind,
-            hue: write.map(|write| now.hue(write)),
+            hue: write.map(|write| moment.hue(write)),
             width: needs(&words),
             words,
-            values: (!seen.is_empty()).then(|| values_read(&now, &seen, false)),
+            values: (!seen.is_empty()).then(|| values_read(&moment, &seen, false)),
             sign,
         }
     }
 
     /// What a read has seen. That is recorded just before its end.
-    fn seen(&self, now: &Moment<'_>) -> Vec<(KeyId, Held)> {
-        let records = now.run.records();
-        let Some((end, Outcome::Answered)) = self.facts.ended else {
+    fn seen(&self, moment: &Moment<'_>) -> Vec<(KeyId, Held)> {
+        let records = moment.run.records();
+        let Some(RequestEnd {
+            seq: end,
+            outcome: Outcome::Answered,
+            ..
+        }) = self.facts.end
+        else {
             return Vec::new();
         };
         let at = records[end.index()].at;
         let at_once = &records[records.partition_point(|record| record.at < at)..end.index()];
         let saw = |record: &Record| match record.kind {
-            Kind::Saw { key, held, .. } if self.owns(now, record) => Some((key, held)),
+            Kind::Saw { key, held, .. } if self.owns(moment, record) => Some((key, held)),
             _ => None,
         };
         at_once.iter().filter_map(saw).collect()
@@ -176,23 +180,23 @@ impl<'a> LaneOp<'a> {
     /// Whether its answer has broken a promise that is shown.
     fn is_broken(&self, source: &StripSource<'_>) -> bool {
         let (run, index) = source.runs[self.run];
-        let (now, records, all) = (Moment::of(run, index), run.records(), run.violations());
-        let Some(at) = self.facts.ended.map(|(end, _)| records[end.index()].at) else {
+        let (moment, records, all) = (Moment::new(run, index), run.records(), run.violations());
+        let Some(at) = self.facts.end.map(|end| records[end.seq.index()].at) else {
             return false;
         };
         let first = all.partition_point(|violation| records[violation.at.index()].at < at);
         let later = all[first..].iter().map(|it| (it, &records[it.at.index()]));
         later
             .take_while(|(_, record)| record.at == at)
-            .any(|(it, record)| self.owns(&now, record) && (source.is_shown)(run, it))
+            .any(|(it, record)| self.owns(&moment, record) && (source.is_shown)(run, it))
     }
 
     /// Whether a record is a part of its answer.
-    fn owns(&self, now: &Moment<'_>, record: &Record) -> bool {
+    fn owns(&self, moment: &Moment<'_>, record: &Record) -> bool {
         let (Kind::Saw { op, .. } | Kind::Ended { op, .. }) = record.kind else {
             return false;
         };
-        (now.index.op(op)).is_some_and(|facts| facts.invoked == self.facts.invoked)
+        (moment.index.requests.get(op)).is_some_and(|facts| facts.invoked == self.facts.invoked)
     }
 }
 
@@ -215,47 +219,56 @@ pub fn label_width(words: &str) -> f64 {
 }
 
 /// "writes $40", or with a key "writes balance = $40".
-fn writes(now: &Moment<'_>, write: WriteId, change: Change, key: Option<KeyId>) -> String {
-    match (change, key.map(|key| now.names.key(key))) {
+fn writes(moment: &Moment<'_>, write: WriteId, change: Change, key: Option<KeyId>) -> String {
+    match (change, key.map(|key| moment.names.key(key))) {
         (Change::Set(Value::Absent), None) => {
             tr!(context: "what a person does", "deletes").to_owned()
         }
         (Change::Set(Value::Absent), Some(key)) => tr!("deletes {key}"),
-        (Change::Insert(item), _) => tr!("adds {item}", item = now.item(item)),
-        (Change::Remove(item), _) => tr!("removes {item}", item = now.item(item)),
+        (Change::Insert(item), _) => tr!("adds {item}", item = moment.item_name(item)),
+        (Change::Remove(item), _) => tr!("removes {item}", item = moment.item_name(item)),
         // What it leaves depends on the other payment.
-        (Change::Add(_), _) if now.shows.values != Values::WithKeys => now.requested(write),
-        // A second try shows the same amount as the first, whatever each of them leaves.
-        (Change::Add(_), _) if has_retries(now) => {
-            tr!(context: "what a person does", "writes {value}", value = now.requested(write))
+        (Change::Add(_), _) if moment.display.values != Values::WithKeys => {
+            moment.request_label(write)
         }
-        (Change::Set(_), Some(key)) => tr!("writes {key} = {value}", value = now.written(write)),
-        _ => tr!(context: "what a person does", "writes {value}", value = now.written(write)),
+        // A second try shows the same amount as the first, whatever each of them leaves.
+        (Change::Add(_), _) if has_retries(moment) => {
+            tr!(context: "what a person does", "writes {value}", value = moment.request_label(write))
+        }
+        (Change::Set(_), Some(key)) => {
+            tr!("writes {key} = {value}", value = moment.result_label(write))
+        }
+        _ => {
+            tr!(context: "what a person does", "writes {value}", value = moment.result_label(write))
+        }
     }
 }
 
 /// Whether a client has a step for the case that it gets no answer.
-fn has_retries(now: &Moment<'_>) -> bool {
-    now.run.scenario().clients.iter().any(|client| {
+fn has_retries(moment: &Moment<'_>) -> bool {
+    moment.run.scenario().clients.iter().any(|client| {
         matches!(&client.does, Does::Steps(steps) if steps.iter().any(|step| step.when.unanswered))
     })
 }
 
 /// "$100", or with keys "x = 1, y = 0".
-fn values_read(now: &Moment<'_>, seen: &[(KeyId, Held)], names_keys: bool) -> String {
+fn values_read(moment: &Moment<'_>, seen: &[(KeyId, Held)], names_keys: bool) -> String {
     let value = |(key, held): &(KeyId, Held)| match names_keys {
         true => tr!(
             "{key} = {value}",
-            key = now.names.key(*key),
-            value = now.shown(*key, held.value)
+            key = moment.names.key(*key),
+            value = moment.value_label(*key, held.value)
         ),
         false if held.value == Value::Absent => tr!("nothing").to_owned(),
-        false => now.shown(*key, held.value),
+        false => moment.value_label(*key, held.value),
     };
     let values: Vec<String> = seen.iter().map(value).collect();
     // A single value may be a list with commas.
-    joined(&values, &|one, next| match names_keys {
-        true => tr!("{one}, {next}"),
-        false => tr!("{one} / {next}"),
+    joined(&values, &|one, next| {
+        if names_keys {
+            tr!("{one}, {next}")
+        } else {
+            tr!("{one} / {next}")
+        }
     })
 }

@@ -14,14 +14,10 @@ use replication::primitives::time::SimTime;
 use replication::run::Run;
 use replication::scenario::Scenario;
 use replication::trace::{Kind, MessageKind, Outcome, Record};
+use run_index::{BEAT_US, DisplayOptions, Message, draws_proxy, is_chatter, is_cluster_change};
 
 use super::Alignment;
 use super::holds::{Hold, holds};
-use crate::layout::draws_proxy;
-use crate::options::SceneOptions;
-use crate::query::story::beats::BEAT_US;
-use crate::query::story::beats::is_turn;
-use crate::records::{Message, is_chatter};
 
 /// The least time that a hop is on the screen, in milliseconds.
 const HOP_MS_MIN: f64 = 500.0;
@@ -169,7 +165,7 @@ impl Pacing {
 
     /// Takes in the records that are new since the last call. If it is shown other runs, it starts again.
     pub fn update(&mut self, runs: &[&dyn Run]) {
-        self.is_steady = matches!(runs, [run] if SceneOptions::of(run.scenario()).steady_clock);
+        self.is_steady = matches!(runs, [run] if DisplayOptions::of(run.scenario()).steady_clock);
         if self.is_steady {
             return;
         }
@@ -298,7 +294,7 @@ impl Pacing {
                 Kind::Invoked { .. } => self.is_leader_idle = false,
                 _ => {}
             }
-            return flight_us.or((is_turn(&record.kind)
+            return flight_us.or((is_cluster_change(&record.kind)
                 || matches!(record.kind, Kind::FellBack { .. }))
             .then_some(BEAT_US));
         };
@@ -332,9 +328,10 @@ impl Pacing {
         }
         let hop = Hop {
             end_us,
-            ms_per_us: match is_busy {
-                true => EVEN_MS_PER_US.min(HOP_MS_MAX / length_us),
-                false => wanted_ms / length_us,
+            ms_per_us: if is_busy {
+                EVEN_MS_PER_US.min(HOP_MS_MAX / length_us)
+            } else {
+                wanted_ms / length_us
             },
         };
         self.put_on_wire(hop);

@@ -76,9 +76,10 @@ impl ScaleDemands {
         let (mut fits, mut too_much) = (0.0, room / length_ms);
         for _ in 0..HALVINGS {
             let middle = f64::midpoint(fits, too_much);
-            match self.width_at(middle) <= room {
-                true => fits = middle,
-                false => too_much = middle,
+            if self.width_at(middle) <= room {
+                fits = middle
+            } else {
+                too_much = middle
             }
         }
         let factor = room / self.width_at(fits).max(f64::MIN_POSITIVE);

@@ -10,17 +10,16 @@ use replication::primitives::ordered::sort_by_key;
 use replication::primitives::time::SimTime;
 use replication::promise::Violation;
 use replication::run::Run;
+use run_index::{DisplayOptions, film_start, visible_client_count};
 use text::language::tr_in;
 use text::msg;
 
 use super::Pacing;
 use super::operations::{LaneOp, STRIP_TYPE, near};
 use super::scale::{Scale, ScaleDemands};
-use crate::options::{SceneOptions, people_shown};
-use crate::picture::label::{Face, fit, width};
-use crate::picture::tone::Hue;
-use crate::query::indexes::index::SceneIndex;
-use crate::query::story::film::film_start;
+use crate::index::SceneIndex;
+use crate::shapes::label::{Face, fit, width};
+use crate::shapes::tone::Hue;
 
 /// How many operations of a run the window shows, if there is room. A run with only one more is shown whole.
 const SHOWN: usize = 5;
@@ -174,12 +173,13 @@ impl Strip {
                 }),
             ),
             width: size.0,
-            margins: match lanes.is_empty() {
-                true => (0.0, 0.0),
-                false => (
+            margins: if lanes.is_empty() {
+                (0.0, 0.0)
+            } else {
+                (
                     names.min(NAMES_WIDTH.max(NAMES_SHARE * size.0)).max(margin),
                     margin,
-                ),
+                )
             },
         };
         let window = choice.around(cursor.0);
@@ -206,7 +206,7 @@ fn lanes_in(height: f64) -> usize {
 fn all_lanes<'a>(source: &StripSource<'a>, cursor: SimTime, is_narrow: bool) -> Vec<NearLane<'a>> {
     let people = |run: usize| {
         let scenario = source.runs[run].0.scenario();
-        0..people_shown(scenario, SceneOptions::of(scenario))
+        0..visible_client_count(scenario, DisplayOptions::of(scenario))
     };
     // One more than the largest window has, because that one is its border.
     let near = |whose| near(source, whose, cursor, SHOWN + 2);
@@ -276,9 +276,10 @@ impl WindowChoice<'_> {
             for side in 0..2 {
                 if let [.., _, border] = borders[side][..] {
                     borders[side].pop();
-                    match self.has_room(window(&borders)) {
-                        true => has_grown = true,
-                        false => borders[side].push(border),
+                    if self.has_room(window(&borders)) {
+                        has_grown = true
+                    } else {
+                        borders[side].push(border)
                     }
                 }
             }

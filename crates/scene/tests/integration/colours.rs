@@ -64,9 +64,10 @@ fn colour(hex: &str) -> Option<Colour> {
 
 fn linear(part: u8) -> f64 {
     let part = f64::from(part) / 255.0;
-    match part <= 0.040_45 {
-        true => part / 12.92,
-        false => ((part + 0.055) / 1.055).powf(2.4),
+    if part <= 0.040_45 {
+        part / 12.92
+    } else {
+        ((part + 0.055) / 1.055).powf(2.4)
     }
 }
 

@@ -4,14 +4,15 @@ use replication::primitives::ids::Place;
 use replication::primitives::time::SimTime;
 use replication::scenario::Scenario;
 use replication::trace::{Kind, MessageKind};
+use run_index::featured_violation;
 use scene::diagram::{
     DiagramItem, DiagramView, LINES_MAX, THINGS_MAX, Window, describe_item, light,
 };
 use scene::export::frames::{Frames, PictureStyle, Subject};
 use scene::export::shots::rest;
 use scene::export::still::Still;
-use scene::picture::geometry::{Point, Rect};
-use scene::{Diagram, Form, Hue, Shape, own_violation, space_time};
+use scene::shapes::geometry::{Point, Rect};
+use scene::{Diagram, Form, Hue, Shape, space_time};
 
 use crate::common::reading::{having, texts};
 use crate::common::{FAILOVER, MANAGED, STALE_READ, Watched, busy, shipped};
@@ -180,7 +181,7 @@ fn a_story_s_diagram_has_the_evidence_of_its_own_promise_and_names_only_that() {
     for (name, scenario) in shipped().into_iter().chain(figures()) {
         let watched = whole(scenario);
         let (run, (view, diagram)) = (watched.run(), usual(&watched));
-        let Some(number) = own_violation(run) else {
+        let Some(number) = featured_violation(run) else {
             continue;
         };
         let violation = &run.violations()[number];
@@ -230,7 +231,7 @@ fn a_copy_answers_with_what_its_lane_shows() {
                 .iter()
                 .find(|it| it.place == Place::Node(node))
                 .expect("a lane");
-            let end = scene::picture::geometry::path(" #H#", &[lane.y, SIZE.0]);
+            let end = scene::shapes::geometry::path(" #H#", &[lane.y, SIZE.0]);
             let is_on_lane = |form: &Form| matches!(form, Form::Path(d) if d.contains(end.split_inclusive('H').next().unwrap()));
             // With siblings, the lane has the colour of one of them.
             let at_once = records.iter().filter(|it| it.at == record.at);
@@ -357,14 +358,14 @@ fn a_message_is_told_with_who_what_and_when() {
     };
     let said = describe_item(run, &watched.index, DiagramItem::Message(record.seq));
     assert!(
-        said.starts_with(&scene::quantity::moment(record.at.0)),
+        said.starts_with(&narration::quantity::timestamp(record.at.0)),
         "{said}"
     );
     assert!(
         said.contains(" sends ") && said.contains("the message with #"),
         "{said}"
     );
-    let arrives = scene::quantity::moment(record.at.0 + flight_us);
+    let arrives = narration::quantity::timestamp(record.at.0 + flight_us);
     assert!(said.ends_with(&format!("at {arrives}.")), "{said}");
 }
 

@@ -1,13 +1,16 @@
 //! The stage explains without a caption: it draws the wait, the quorums, and each broken promise.
 
-use crate::common::reading::{can_be_read, has, having, texts};
-use crate::common::{Watched, shipped};
+use narration::{CaptionTime, caption, caption_time};
 use replication::primitives::time::SimTime;
 use replication::promise::Promise;
 use replication::trace::Kind;
-use scene::picture::geometry::Rect;
+use run_index::draws_proxy;
+use scene::shapes::geometry::Rect;
 use scene::stage::{Actor, Stage, without_verdicts};
-use scene::{CaptionTime, Form, caption, caption_time, draws_proxy, stage};
+use scene::{Form, stage};
+
+use crate::common::reading::{can_be_read, has, having, texts};
+use crate::common::{Watched, shipped};
 
 const DESK: (f64, f64) = (1440.0, 590.0);
 

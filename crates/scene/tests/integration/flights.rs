@@ -2,18 +2,17 @@
 
 use std::collections::BTreeSet;
 
+use narration::state_caption;
+use replication::primitives::ids::Place;
+use replication::trace::{Kind, Seq};
+use scene::diagram::DiagramItem;
+use scene::shapes::geometry::{Point, Rect};
+use scene::stage::messages::{FLIGHTS_MAX, MARK_US};
+use scene::{ChipShape, Flight, Stage, diagram, flights, flights_of, marks, position, soon, stage};
+
 use crate::common;
 use crate::common::matrix::systems;
 use crate::common::{QUORUM, STALE_READ, Watched, busy, shipped};
-use replication::primitives::ids::Place;
-use replication::trace::{Kind, Seq};
-use scene::diagram;
-use scene::diagram::DiagramItem;
-use scene::messages::{FLIGHTS_MAX, MARK_US};
-use scene::picture::geometry::{Point, Rect};
-use scene::{
-    ChipShape, Flight, Stage, flights, flights_of, marks, position, soon, stage, state_caption,
-};
 
 fn look(watched: &Watched) -> (Stage, Vec<Flight>) {
     let stage = stage(watched.run(), &watched.index, 820.0, 500.0, None);

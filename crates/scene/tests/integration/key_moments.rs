@@ -1,19 +1,22 @@
 //! Every story at its key moment: it can be read, and what decides it is drawn.
 
+use narration::timed_lines;
 use replication::primitives::ids::{KeyId, NodeId, Value};
 use replication::primitives::time::SimTime;
 use replication::run::Run;
 use replication::scenario::ProtocolKind;
 use replication::trace::{Kind, Record};
+use run_index::stale_answers;
 use scene::export::still::Still;
-use scene::picture::geometry::Rect;
+use scene::shapes::geometry::Rect;
 use scene::stage::{Stage, without_verdicts};
-use scene::{Flight, Form, SceneIndex, Shape, marks, position, stale_answers, told_lines};
+use scene::{Flight, Form, SceneIndex, Shape, marks, position};
 use serde_json::Value as Json;
 
 use crate::common::reading::{faults, having, texts};
 use crate::common::shipped;
-use crate::gallery::{self, card::at_key_moment};
+use crate::gallery;
+use crate::gallery::card::at_key_moment;
 
 /// The stage on a desk, on a phone and in a figure of 700 px.
 const STAGES: [(f64, f64); 3] = [(1440.0, 568.0), (390.0, 460.0), (700.0, 271.0)];
@@ -163,7 +166,9 @@ fn differing(run: &dyn Run) -> Vec<NodeId> {
 /// that gave a wrong read its value. Such a copy may have caught up if a tag says what it was.
 fn hidden_difference(still: &mut Still) -> Option<String> {
     let (run, key) = (still.run(), still.run().now());
-    let lines = told_lines(run, still.index()).into_iter().map(|(at, _)| at);
+    let lines = timed_lines(run, still.index())
+        .into_iter()
+        .map(|(at, _)| at);
     let said = lines.filter(|at| *at <= key).max().unwrap_or_default();
     let during = |record: &&Record| (said..=key).contains(&record.at);
     let records: Vec<Record> = run.records().iter().filter(during).copied().collect();

@@ -1,7 +1,8 @@
 //! A pinned figure: its names, first values and lines, and no proxy where clients coordinate.
 
+use narration::{beats, caption, log_words, timed_lines};
 use replication::scenario::Scenario;
-use scene::{beats, caption, log_words, stage, text_alternative, told_lines};
+use scene::{stage, text_alternative};
 use serde_json::json;
 
 use crate::common::Watched;
@@ -26,7 +27,7 @@ fn figure() -> Scenario {
 fn each_line_is_said_at_its_moment_and_time_waits_there() {
     let mut watched = Watched::of(figure()).at_ms(9_000);
     let stops = beats(watched.run(), &watched.index);
-    let lines = told_lines(watched.run(), &watched.index);
+    let lines = timed_lines(watched.run(), &watched.index);
     assert!(lines.len() == 3 && lines.iter().all(|(at, _)| stops.contains(at)));
     for (ms, said) in [
         (400, "Two copies have it."),

@@ -1,11 +1,14 @@
 //! What is on the stage, and whether it can be read.
 
-use crate::common::reading::{can_be_read, has, having, labels, texts};
-use crate::common::{FAILOVER, QUORUM, STALE_READ, Watched, busy, interactions, shipped};
-use crate::common::{MANAGED, SLOPPY, TWO_LEADERS};
-use scene::picture::geometry::{Point, Rect};
+use scene::shapes::geometry::{Point, Rect};
 use scene::stage::{Stage, without_verdicts};
 use scene::{SceneIndex, stage};
+
+use crate::common::reading::{can_be_read, has, having, labels, texts};
+use crate::common::{
+    FAILOVER, MANAGED, QUORUM, SLOPPY, STALE_READ, TWO_LEADERS, Watched, busy, interactions,
+    shipped,
+};
 
 const SIZES: [(f64, f64); 11] = [
     (390.0, 400.0),

@@ -15,7 +15,7 @@ const SEMI_SYNC: &str = "\"semi_sync\"";
 const OPENING: &str = "scenarios/double-transfer.json";
 
 fn root() -> &'static Path {
-    Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/../.."))
+    Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/../../.."))
 }
 
 fn open(file: impl AsRef<Path>, changes: &[(&str, &str)]) -> Box<dyn Run> {
@@ -35,7 +35,7 @@ fn whole(file: impl AsRef<Path>, changes: &[(&str, &str)]) -> Box<dyn Run> {
 }
 
 fn shipped() -> impl Iterator<Item = Box<dyn Run>> {
-    let files = trials::files(root().join("scenarios")).into_iter();
+    let files = test_support::files(root().join("scenarios")).into_iter();
     files.map(|file| whole(file, &[]))
 }
 

@@ -1,7 +1,8 @@
 //! Version vectors and vector clocks: on the stage, in the diagram and in the log.
 
+use narration::log_words;
 use scene::diagram::{DiagramView, Window};
-use scene::{log_words, space_time, stage};
+use scene::{space_time, stage};
 
 use crate::common::reading::texts;
 use crate::common::{Watched, shipped};

@@ -9,7 +9,7 @@ use replication::promise::{Promise, Violation};
 use replication::root_cause::Reruns;
 use replication::scenario::Scenario;
 use replication::trace::Kind;
-use scene::picture::geometry::Rect;
+use scene::shapes::geometry::Rect;
 use scene::{Walkthrough, walkthrough};
 
 use crate::common::reading::texts;
@@ -20,19 +20,20 @@ const CASES_MAX: usize = 12;
 
 /// The known figures, with their files' names.
 pub fn figures() -> Vec<(String, Scenario)> {
-    let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/../../figures");
+    let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../figures");
     let read = |path: std::path::PathBuf| {
         let text = fs::read_to_string(&path).expect("a text");
-        let scenario = match text_form::is_text_form(&text) {
-            true => text_form::read(&text).expect("a figure").scenario,
-            false => Scenario::from_bytes(text.as_bytes()).expect("a scenario"),
+        let scenario = if text_form::is_text_form(&text) {
+            text_form::read(&text).expect("a figure").scenario
+        } else {
+            Scenario::from_bytes(text.as_bytes()).expect("a scenario")
         };
         (
             path.file_name().expect("a name").display().to_string(),
             scenario,
         )
     };
-    trials::files(folder).into_iter().map(read).collect()
+    test_support::files(folder).into_iter().map(read).collect()
 }
 
 /// A run that is known to its end.
@@ -187,7 +188,7 @@ fn the_steps_of_some_stories() {
         ];
         if chosen.contains(&name.as_str()) {
             let watched = whole(scenario);
-            let number = scene::own_violation(watched.run()).expect("it breaks a promise");
+            let number = run_index::featured_violation(watched.run()).expect("it breaks a promise");
             let violation = &watched.run().violations()[number];
             said += &format!("{name}: {}\n", violation.promise.title());
             let cause = Reruns::default().root_cause(watched.run(), violation);
@@ -250,7 +251,7 @@ fn a_write_that_was_not_flushed_was_only_in_memory() {
         let watched = Watched::of(scenario).at_ms(60_000);
         let (run, violation) = (watched.run(), &watched.run().violations()[0]);
         let cause = Reruns::default().root_cause(run, violation);
-        let words = scene::root_cause_words(run, &watched.index, violation, &cause);
+        let words = narration::root_cause_words(run, &watched.index, violation, &cause);
         assert!(
             words.culprits.iter().any(|fault| fault.contains(expected)),
             "{words:?}"

@@ -1,20 +1,21 @@
 //! The sentences about a run.
 
-use crate::common::{
-    CERTIFIED, FAILOVER, MANAGED, QUORUM, SLOPPY, STALE_READ, TWO_LEADERS, Watched, interactions,
-    shipped,
-};
 use expect_test::{Expect, expect};
+use narration::{
+    ack_words, caption, discarded_writes, event_words, foremost_event, log_words, promise_rows,
+    quorum_words, reads_words, state_caption, true_values, verdict_words,
+};
 use replication::primitives::time::SimTime;
 use replication::promise::Promise;
 use replication::scenario::{Ack, ProtocolKind, ReadPolicy, Scenario};
-use replication::trace::Seq;
-use replication::trace::{Detail, DetailKind};
+use replication::trace::{Detail, DetailKind, Seq};
+use run_index::is_skipped_by_stepping;
 use scene::timeline::MarkerKind;
-use scene::{
-    ack_words, caption, discarded_writes, event_words, foremost_event, is_quiet, log_words,
-    next_event, previous_event, promise_rows, quorum_words, reads_words, state_caption,
-    text_alternative, true_values, verdict_words,
+use scene::{next_event, previous_event, text_alternative};
+
+use crate::common::{
+    CERTIFIED, FAILOVER, MANAGED, QUORUM, SLOPPY, STALE_READ, TWO_LEADERS, Watched, interactions,
+    shipped,
 };
 
 fn check(actual: impl AsRef<str>, expect: Expect) {
@@ -52,7 +53,8 @@ fn every_record_that_is_not_quiet_has_a_sentence() {
                         DetailKind::HeldBack { .. } | DetailKind::VoteRefused { .. }
                     )
             };
-            let quiet = is_quiet(record, run.records()) && !run.details().iter().any(waits);
+            let quiet =
+                is_skipped_by_stepping(record, run.records()) && !run.details().iter().any(waits);
             assert_eq!(words.is_none(), quiet, "{name}: {record:?}");
             if let Some(words) = words {
                 assert!(words.ends_with('.'), "{name}: {words}");
@@ -549,7 +551,7 @@ fn a_failover_is_told_step_by_step() {
     let log = recent_events(&watched, 22);
     let lines: Vec<String> = log
         .into_iter()
-        .map(|(us, words)| format!("{} {words}\n", scene::quantity::moment(us)))
+        .map(|(us, words)| format!("{} {words}\n", narration::quantity::timestamp(us)))
         .collect();
     check(
         lines.concat(),
@@ -905,7 +907,9 @@ fn what_happens_in_other_systems_is_told_step_by_step() {
         let watched = Watched::new(json).at_ms(3_000);
         let log = recent_events(&watched, 400);
         let log = log.into_iter().filter(|(us, _)| *us >= from_us).take(count);
-        lines.extend(log.map(|(us, words)| format!("{} {words}\n", scene::quantity::moment(us))));
+        lines.extend(
+            log.map(|(us, words)| format!("{} {words}\n", narration::quantity::timestamp(us))),
+        );
         lines.push("\n".to_owned());
     }
     check(
@@ -1060,7 +1064,7 @@ fn a_copy_that_got_the_new_value_after_its_old_answer_is_said_to_have_it() {
     watched.run.seek(at);
     watched.index.update(watched.run.as_ref());
     assert_eq!(
-        scene::plain_words(watched.run(), &watched.index, &first),
+        narration::plain_words(watched.run(), &watched.index, &first),
         "Bob had already seen 8 in “price”. Then B answered with the old value: 7. \
          Now B has 8."
     );

@@ -32,8 +32,10 @@ use std::fmt::Display;
 
 pub use speaker::{Translations, speak};
 pub use tag::{best_match, catalogues_for};
-pub use words::{capital, either, joined, listed, sentences, uncapitalised};
+pub use words::{capital, either, is_square, joined, listed, sentences, uncapitalised};
 
+/// The tag of the language that needs no catalogue.
+pub const ENGLISH: &str = "en";
 /// The context of a story's title. A story is translated only if its title is.
 pub const STORY_TITLE: &str = "story title";
 /// The context of all other words of a story.

@@ -68,3 +68,8 @@ fn fold(parts: &[&str], join: &dyn Fn(&str, &str) -> String) -> String {
     let first = (*first).to_owned();
     rest.iter().fold(first, |all, next| join(&all, next))
 }
+
+/// Whether a character is of a script whose characters are squares, and stand without spaces.
+pub fn is_square(character: char) -> bool {
+    matches!(character, '\u{2e80}'..='\u{d7af}' | '\u{f900}'..='\u{faff}' | '\u{ff00}'..='\u{ffef}' | '\u{20000}'..='\u{3ffff}')
+}

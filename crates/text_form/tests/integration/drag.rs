@@ -57,7 +57,7 @@ fn a_dropped_message_gets_a_line() {
 #[ignore = "slow"]
 fn each_message_of_each_figure_can_be_dropped_or_gets_a_reason() {
     let (mut dropped, mut refused) = (0, 0);
-    for (name, text) in trials::sweep(known()) {
+    for (name, text) in test_support::sweep(known()) {
         let run = played(&scenario(&text), 1);
         let sent = run.records().iter().filter(|it| {
             matches!(
@@ -92,7 +92,7 @@ fn each_message_of_each_figure_can_be_dropped_or_gets_a_reason() {
         }
     }
     assert!(
-        trials::exceeds(dropped, 80) && refused < dropped,
+        test_support::exceeds(dropped, 80) && refused < dropped,
         "{dropped} dropped, {refused} refused"
     );
 }

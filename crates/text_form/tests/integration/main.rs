@@ -24,7 +24,7 @@ use std::sync::Arc;
 use replication::primitives::time::SimTime;
 use replication::run::{self, Run};
 use replication::scenario::Scenario;
-use trials::Random;
+use test_support::Random;
 
 fn root() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("../..")
@@ -32,7 +32,7 @@ fn root() -> PathBuf {
 
 /// The name and the text of each known figure in the text form.
 fn known() -> Vec<(String, String)> {
-    let files = trials::files(root().join("figures"));
+    let files = test_support::files(root().join("figures"));
     let one = |path: PathBuf| {
         let name = path.file_stem().expect("a name").to_string_lossy();
         (

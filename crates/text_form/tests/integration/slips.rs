@@ -1,7 +1,7 @@
 //! No slip of a writer changes a figure without a word.
 
 use replication::trace::fingerprint;
-use trials::{Random, try_all};
+use test_support::{Random, try_all};
 
 use crate::{known, one, played, scenario};
 
@@ -85,7 +85,7 @@ fn after_a_stray_word_a_typing_mistake_or_a_list_mark_the_run_is_the_same_or_its
         told += 1;
     });
     assert!(
-        trials::exceeds(same, 1_600) && trials::exceeds(told, 1_600),
+        test_support::exceeds(same, 1_600) && test_support::exceeds(told, 1_600),
         "{same}, {told}"
     );
 }

@@ -5,8 +5,8 @@ use std::sync::LazyLock;
 
 use expect_test::expect_file;
 use replication::trace::Kind;
+use test_support::try_all;
 use text_form::{Suggestion, read, suggest, true_part};
-use trials::try_all;
 
 use crate::figures::examples;
 use crate::{known, one, played};
@@ -138,8 +138,12 @@ fn whatever_one_thing_a_figure_lacks_an_offered_edit_makes_it_run() {
     let drafts = true_texts()
         .into_iter()
         .flat_map(|text| with_one_left_out(&text));
-    let refused = Vec::from_iter(trials::sweep(drafts).filter(|draft| read(draft).is_err()));
-    assert!(trials::exceeds(refused.len(), 30), "{}", refused.len());
+    let refused = Vec::from_iter(test_support::sweep(drafts).filter(|draft| read(draft).is_err()));
+    assert!(
+        test_support::exceeds(refused.len(), 30),
+        "{}",
+        refused.len()
+    );
     let without_suggestion =
         Vec::from_iter(refused.iter().filter(|draft| {
             suggest(draft).is_none_or(|suggestion| read(&suggestion.text).is_err())
@@ -187,7 +191,7 @@ fn however_much_a_figure_lacks_no_offer_is_refused_at_the_same_line() {
             offers += 1;
         }
     });
-    assert!(trials::exceeds(offers, 40), "{offers}");
+    assert!(test_support::exceeds(offers, 40), "{offers}");
 }
 
 #[test]

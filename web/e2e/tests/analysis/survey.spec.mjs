@@ -136,7 +136,7 @@ test('the address has every change, and leads first to the same numbers', async 
 });
 
 test('a link of the first version opens, and its designs can be put in one world', async ({ page }) => {
-  const link = readFileSync(new URL('../../../../crates/controls/src/survey/link-v1.txt', import.meta.url), 'utf8').trim();
+  const link = readFileSync(new URL('../../../../crates/app_logic/src/survey/link-v1.txt', import.meta.url), 'utf8').trim();
   await page.goto(`./#double-transfer?set=/network/replication_lag_ms:40&often=${link}`);
   await expect(names(page)).toHaveText(['from the leader', 'the story']);
   await expect(page.getByRole('radio', { name: 'The leader crashes' })).toBeChecked();

@@ -1,4 +1,4 @@
-// The knobs from the visitor's view. Tests in `crates/controls` check what each of them writes into the scenario.
+// The knobs from the visitor's view. Tests in `crates/app_logic` check what each of them writes into the scenario.
 import { test, expect } from '../../fixtures.mjs';
 import { documentOf, drawFrames, fingerprints, load, now_us, open, openTab, scrub, stageInWords, unfoldAll } from '../../helpers.mjs';
 

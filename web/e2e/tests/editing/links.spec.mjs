@@ -34,7 +34,7 @@ test('a typed link says what is wrong, and its other parameters apply', async ({
 });
 
 test('a link of 1.0.0 says that it needs an older edition, and a refused one leads to its text', async ({ page }) => {
-  const corpus = readFileSync(new URL('../../../../crates/trials/corpus/eb24540b.jsonl', import.meta.url), 'utf8').trim().split('\n');
+  const corpus = readFileSync(new URL('../../../../crates/dev/test_support/corpus/eb24540b.jsonl', import.meta.url), 'utf8').trim().split('\n');
   const { link } = corpus.map((line) => JSON.parse(line)).find(({ name }) => name === 'no catch-up');
   await page.goto(`./${new URL(link).hash}`);
   await expect(page.getByRole('alert')).toContainText('mongodb-w1@4, an older edition');

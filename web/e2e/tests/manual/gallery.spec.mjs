@@ -126,7 +126,7 @@ test.describe('on a first visit', () => {
   });
 });
 
-// A test in `crates/controls` opens every story, and compares the list with the scenarios.
+// A test in `crates/app_logic` opens every story, and compares the list with the scenarios.
 test('each story but the twins is listed with its picture, and a story of each chapter opens', { tag: '@rare' }, async ({ page }) => {
   // So only the test moves the cursor.
   await page.emulateMedia({ reducedMotion: 'reduce' });

@@ -64,7 +64,7 @@ test('where a promise is broken, the page says why in simple words, and shows ho
   await expect(page.locator('.stage').first()).toBeInViewport({ ratio: 0.9 });
 });
 
-// A test in `crates/controls` checks how long each sentence stays.
+// A test in `crates/app_logic` checks how long each sentence stays.
 test('a story can go on by itself', { tag: '@rare' }, async ({ page }) => {
   await page.goto('./#leader-crash-async');
   await expect(page.locator('.topbar .story')).toBeVisible();

@@ -1,16 +1,16 @@
-//! The context's methods that open another run. [`controls::edit`] decides what each does, and the player applies the result.
+//! The context's methods that open another run. [`app_logic::edit`] decides what each does, and the player applies the result.
 //!
 //! Two things that lead to such edits are here too: the second run of a comparison, and the search for fixes.
 
 use std::sync::Arc;
 
-use controls::edit::common::{self, Scope};
-use controls::edit::playground::{Click, apply_click};
-use controls::edit::{Edit, EditError, Transition, story};
-use controls::fix_list::InForce;
-use controls::knobs::KnobChange;
-use controls::searches::fixes::{Job, WorkProgress};
-use controls::store::{Comparison, Intent, PageState, SecondRun, SliderId};
+use app_logic::edit::common::{self, Scope};
+use app_logic::edit::playground::{Click, apply_click};
+use app_logic::edit::{Edit, EditError, Transition, story};
+use app_logic::fix_list::InForce;
+use app_logic::knobs::KnobChange;
+use app_logic::searches::fixes::{Job, WorkProgress};
+use app_logic::store::{Comparison, Intent, PageState, SecondRun, SliderId};
 use replication::fixes::{Fix, FixSearch};
 use replication::primitives::time::SimTime;
 use replication::promise::Promise;
@@ -19,7 +19,7 @@ use serde_json::Value as Json;
 
 use super::AppContext;
 
-/// A function of [`controls::edit`], with all its arguments but the state.
+/// A function of [`app_logic::edit`], with all its arguments but the state.
 type MakeTransition<'a> = &'a dyn Fn(&PageState) -> Result<Transition, EditError>;
 
 impl AppContext {

@@ -9,7 +9,7 @@ mod transport;
 
 use std::rc::Rc;
 
-use controls::store::{Comparison, Intent, OpenRun, Overlay, PageState, PanelTab, StopReason};
+use app_logic::store::{Comparison, Intent, OpenRun, Overlay, PageState, PanelTab, StopReason};
 pub use playback::render_scheduler::RenderGroup;
 use playback::speed::Speed;
 use replication::promise::Violation;

@@ -3,16 +3,16 @@
 //! The moment may not have been simulated yet. Then the player searches for it, and the cursor moves a little later.
 //! Violations are identified by their index in the run. A story's *own* violation is the one that it was written to show.
 
-use controls::edit::playground::Click;
-use controls::store::{Intent, PanelTab, StopReason};
-use controls::writing::NamedMoment;
+use app_logic::edit::playground::Click;
+use app_logic::store::{Intent, PanelTab, StopReason};
+use app_logic::writing::NamedMoment;
 use playback::lamps::violation_for_lamp;
 use playback::simulation::Simulation;
 use playback::violations::{most_relevant_violation, violation_time};
 use replication::primitives::time::SimTime;
 use replication::promise::Promise;
+use run_index::{featured_promises, featured_violation, first_violation_index};
 use scene::export::still::Still;
-use scene::{first_of, own_promises, own_violation};
 use yew::Callback;
 
 use super::AppContext;
@@ -79,12 +79,14 @@ impl AppContext {
     pub fn show_first_violation_of(&self, promise: Promise) {
         let find = move |simulation: &Simulation| {
             simulation.with(|run, _| {
-                let first_violation = first_of(run, promise)?;
+                let first_violation = first_violation_index(run, promise)?;
                 Some(violation_time(run, first_violation))
             })
         };
         self.search(find, move |app, _| {
-            match app.with(|run, _| first_of(run, promise).or_else(|| own_violation(run))) {
+            match app.with(|run, _| {
+                first_violation_index(run, promise).or_else(|| featured_violation(run))
+            }) {
                 Some(index) => app.show_violation(index),
                 None => app.next_violation(),
             }
@@ -97,7 +99,7 @@ impl AppContext {
             // Its first violation is in the warm-up.
             return self.show_key_moment();
         }
-        match own_promises(&self.store().scenario).next() {
+        match featured_promises(&self.store().scenario).next() {
             Some(promise) => self.show_first_violation_of(promise),
             None => self.next_violation(),
         }
@@ -115,7 +117,7 @@ impl AppContext {
             let key_moment = playground::picture::key_moment;
             self.pause_at(self.with(|run, _| key_moment(run, &state.selection)));
             self.highlight_at_cursor();
-        } else if let Some(index) = self.with(|run, _| own_violation(run)) {
+        } else if let Some(index) = self.with(|run, _| featured_violation(run)) {
             self.show_violation(index);
         } else {
             // The exporter finds the key moment in its own copy of the run. It cuts a long run short, and then the end must do.

@@ -2,8 +2,8 @@
 //!
 //! Playing and pausing only dispatch an intent. The hook `use_clock` then starts or stops the player's clock.
 
-use controls::edit::playground::Click;
-use controls::store::{Intent, StopReason};
+use app_logic::edit::playground::Click;
+use app_logic::store::{Intent, StopReason};
 use playback::speed::Speed;
 use replication::primitives::time::SimTime;
 

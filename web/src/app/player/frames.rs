@@ -6,8 +6,8 @@
 
 use std::any::Any;
 
-use controls::edit::playground::next_round;
-use controls::store::Intent;
+use app_logic::edit::playground::next_round;
+use app_logic::store::Intent;
 use gloo_render::request_animation_frame;
 use playback::speed::Speed;
 use playback::stage_changes::next_stage_change;

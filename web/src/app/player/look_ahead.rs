@@ -139,7 +139,10 @@ impl Player {
     }
 
     fn simulate_slice(&self) {
-        let violated_promises = || self.run().with(|run, _| scene::first_breaks(run).count());
+        let violated_promises = || {
+            self.run()
+                .with(|run, _| run_index::first_violations(run).count())
+        };
         let violated_before = violated_promises();
         let slice_ms = self.duty_cycle().slice_ms;
         self.run().simulate_ahead_for(slice_ms, &platform::now_ms);

@@ -1,6 +1,6 @@
 //! The player: it owns the page's state, applies transitions to it, and moves the cursor (the position of playback in the run).
 //!
-//! The decisions are made in `controls` and `playback`. The player adds the browser: [`frames`] drives playback with animation
+//! The decisions are made in `app_logic` and `playback`. The player adds the browser: [`frames`] drives playback with animation
 //! frames and timers, [`rendering`] updates the screen, and [`look_ahead`] simulates long runs in slices.
 //! While a fully simulated run is paused, nothing runs.
 
@@ -14,8 +14,8 @@ use std::ops::Deref;
 use std::rc::Rc;
 use std::sync::Arc;
 
-use controls::edit::Transition;
-use controls::store::{Intent, OpenRun, PageState};
+use app_logic::edit::Transition;
+use app_logic::store::{Intent, OpenRun, PageState};
 use gloo_timers::callback::Timeout;
 use playback::clock::Clock;
 pub use playback::clock::Pace;
@@ -305,5 +305,5 @@ impl Player {
 
 /// Selects the translations of the names in the state's run. They are global, so this happens where a run is displayed.
 fn select_translations(state: &PageState) {
-    scene::language::open(&state.scenario);
+    narration::story_language::open(&state.scenario);
 }

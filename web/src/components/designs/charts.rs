@@ -1,6 +1,6 @@
 //! The charts of a survey. Names and numbers are text, and places are in percent, so they fit any screen or paper.
 
-use controls::survey::Line;
+use app_logic::survey::Line;
 use replication::survey::Survey;
 use scene::survey::{CurvePaths, DesignChart, IntervalBar, Reading, Tick, charts};
 use text::tr;

@@ -1,6 +1,6 @@
 //! What opens below the table: all figures, and what they assume.
 
-use controls::survey::{Lab, Line, control_name, settings};
+use app_logic::survey::{Lab, Line, control_name, settings};
 use replication::promise::{Promise, single_runs_only};
 use replication::survey::Survey;
 use replication::warning::WarningKind;

@@ -8,11 +8,11 @@ mod world;
 
 use std::sync::Arc;
 
-use controls::edit::story;
-use controls::links::address::Address;
-use controls::links::visit::REAL_SYSTEMS;
-use controls::store::Intent;
-use controls::survey::{Design, Lab, Line, Unfolded};
+use app_logic::edit::story;
+use app_logic::links::address::Address;
+use app_logic::links::visit::REAL_SYSTEMS;
+use app_logic::store::Intent;
+use app_logic::survey::{Design, Lab, Line, Unfolded};
 use replication::promise::Promise;
 use replication::scenario::Scenario;
 use replication::scenario::presets::presets;

@@ -1,6 +1,6 @@
 //! The table of designs. Where it is narrow, its rows are cards, so it names its roles itself.
 
-use controls::survey::{Lab, Line, WorldDial};
+use app_logic::survey::{Lab, Line, WorldDial};
 use replication::scenario::presets::Preset;
 use scene::survey::{SCORES, Score, ScoreRow, Scoreboard};
 use text::tr;
@@ -10,7 +10,7 @@ use super::{LabHandle, show};
 use crate::paint::svg_number;
 use crate::platform;
 use crate::workers::pool::with_lab;
-use controls::store::PanelTab;
+use app_logic::store::PanelTab;
 
 /// The place of the row whose menu is open.
 type Menu = UseStateHandle<Option<usize>>;

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use controls::survey::Lab;
+use app_logic::survey::Lab;
 use text::tr;
 use yew::prelude::*;
 

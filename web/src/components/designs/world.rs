@@ -1,6 +1,6 @@
 //! The controls that change all designs at once: lag, traffic and the fault.
 
-use controls::survey::{Lab, WorldDial, WorldFault};
+use app_logic::survey::{Lab, WorldDial, WorldFault};
 use text::tr;
 use yew::prelude::*;
 

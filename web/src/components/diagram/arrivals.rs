@@ -3,12 +3,12 @@
 use std::cell::RefCell;
 use std::rc::Rc;
 
-use controls::writing::arrivals::ArrivalMove;
+use app_logic::writing::arrivals::ArrivalMove;
 use replication::primitives::time::SimTime;
 use replication::run::Run;
 use replication::trace::{Kind, Seq};
 use scene::diagram::{Axis, DiagramItem};
-use scene::picture::geometry::Point;
+use scene::shapes::geometry::Point;
 use text::{msg, tr};
 use web_sys::Element;
 use yew::prelude::*;
@@ -207,10 +207,11 @@ impl Arrivals {
             return;
         }
         let us = held.axis.us(self.sight.seen.share(at.x).clamp(0.0, 1.0));
-        let to = match down.abs() > DROPPED {
-            true => ArrivalMove::Drop,
+        let to = if down.abs() > DROPPED {
+            ArrivalMove::Drop
+        } else {
             // People write whole milliseconds. At the right edge, it arrives after everything else.
-            false => ArrivalMove::To(SimTime((us / 1000 + 1) * 1000)),
+            ArrivalMove::To(SimTime((us / 1000 + 1) * 1000))
         };
         let (sent, last) = (held.sent, held.last.replace(to));
         drop(holding);

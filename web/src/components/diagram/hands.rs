@@ -5,7 +5,7 @@ use std::rc::Rc;
 
 use playback::diagram_range::RangeChange;
 use scene::diagram::DiagramItem;
-use scene::picture::geometry::Point;
+use scene::shapes::geometry::Point;
 use wasm_bindgen::JsCast;
 use web_sys::Element;
 use yew::prelude::*;
@@ -158,10 +158,7 @@ fn wheeled(event: &WheelEvent, share: f64, sight: &Sight) -> Option<RangeChange>
             pivot: share.clamp(0.0, 1.0),
         });
     }
-    let sideways = match event.shift_key() && x == 0.0 {
-        true => y,
-        false => x,
-    };
+    let sideways = if event.shift_key() && x == 0.0 { y } else { x };
     let is_sideways = sideways != 0.0 && (event.shift_key() || x.abs() > y.abs());
     let by = sideways / sight.seen.picture.plot.w.max(1.0);
     is_sideways.then(|| RangeChange::Pan(by.clamp(-0.5, 0.5)))
@@ -188,9 +185,10 @@ pub fn keys(
                 // The first key press starts at the cursor.
                 let now_us = sight.app.with(|run, _| run.now().0);
                 let here = || lines.partition_point(|(thing, _)| thing.at_us < now_us);
-                let next = match event.key() == "ArrowDown" {
-                    true => at.map_or_else(here, |place| place + 1),
-                    false => at.unwrap_or_else(here).saturating_sub(1),
+                let next = if event.key() == "ArrowDown" {
+                    at.map_or_else(here, |place| place + 1)
+                } else {
+                    at.unwrap_or_else(here).saturating_sub(1)
                 };
                 if let Some(last) = lines.len().checked_sub(1) {
                     let next = next.min(last);

@@ -12,24 +12,24 @@ mod tools;
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 
+use app_logic::store::{Generation, OpenRun, Tagged};
 use playback::diagram_range::{DiagramRange, RangeChange};
 use replication::primitives::time::SimTime;
 use scene::diagram::{
     DiagramItem, DiagramView, PointerTarget, Window, describe_item, describe_items, light, run_us,
 };
-use scene::picture::geometry::Point;
+use scene::shapes::geometry::Point;
 use scene::{Diagram as Picture, space_time};
 use text::tr;
 use web_sys::Element;
 use yew::prelude::*;
 
 use crate::app::context::{AppContext, TickProps, use_ticks};
-use crate::paint::{picture::LAST_DIAGRAM_VIEW, render_shapes, svg_number};
+use crate::paint::picture::LAST_DIAGRAM_VIEW;
+use crate::paint::{render_shapes, svg_number};
 use crate::platform;
 use crate::platform::observers::use_size;
 use arrivals::{Arrivals, DraggedArrival, OnMove};
-use controls::store::OpenRun;
-use controls::store::{Generation, Tagged};
 use drawing::DiagramShapes;
 use hands::{Drag, point_of};
 use tip::Tip;

@@ -1,6 +1,6 @@
 //! The words about the thing that the visitor points at, next to it.
 
-use scene::picture::geometry::Point;
+use scene::shapes::geometry::Point;
 use web_sys::HtmlElement;
 use yew::prelude::*;
 
@@ -33,9 +33,10 @@ pub fn Tip(props: &Props) -> Html {
                 let (w, h) = platform::size_of(&tip);
                 let left = (at.x - w / 2.0).min(width - w - MARGIN).max(MARGIN);
                 // The words are on the side that has more room.
-                let top = match at.y < height / 2.0 {
-                    true => at.y + AWAY,
-                    false => at.y - AWAY - h,
+                let top = if at.y < height / 2.0 {
+                    at.y + AWAY
+                } else {
+                    at.y - AWAY - h
                 };
                 platform::put_at(&tip, left, top);
             }

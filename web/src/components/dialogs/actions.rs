@@ -1,15 +1,15 @@
 //! "Break something": all actions as a list, for the keyboard and for visitors who do not see the stage.
 
+use app_logic::scenario_changes::commands::{self, Command};
+use app_logic::store::Overlay;
+use narration::quantity::decimal;
 use replication::primitives::ids::{ClientId, NodeId, Place, RegionId};
 use replication::primitives::time::SimTime;
-use scene::quantity::decimal;
 use text::{language, tr};
 use yew::prelude::*;
 
 use crate::app::context::{AppContext, AppProps};
 use crate::platform;
-use controls::editing::commands::{self, Command};
-use controls::store::Overlay;
 
 /// A row for each replica, region and client, and one for actions on everything.
 pub fn verbs(app: &AppContext) -> Html {

@@ -1,7 +1,7 @@
 //! The part of Share in which a teacher chooses the controls and the lanes of a figure, and sees the result.
 
 use playground::{Activity, Control, Selection};
-use scene::PICTURED;
+use run_index::READ_PROMISES;
 use text::tr;
 use yew::prelude::*;
 
@@ -53,7 +53,7 @@ pub fn FigureChoice(props: &Props) -> Html {
             <summary>{ tr!("Choose what the figure shows") }</summary>
             <fieldset><legend>{ tr!(context: "of a figure", "Controls") }</legend>{ for Control::USUAL.map(control) }</fieldset>
             if props.activity == Activity::Live {
-                <fieldset><legend>{ tr!("Promises") }</legend>{ for PICTURED.map(lane) }</fieldset>
+                <fieldset><legend>{ tr!("Promises") }</legend>{ for READ_PROMISES.map(lane) }</fieldset>
             }
             // A new `src` would add a step to the browser's Back button, and a new frame does not.
             for url in is_open.then_some(&props.url) {

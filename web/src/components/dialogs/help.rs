@@ -1,6 +1,6 @@
 //! Help on one screen: what visitors can do, the first signs on the stage, the keys and the version. The other signs and keys are folded.
 
-use controls::texts::help::{KEYS, MORE_KEYS, THINGS_TO_DO};
+use app_logic::texts::help::{KEYS, MORE_KEYS, THINGS_TO_DO};
 use text::tr;
 use yew::prelude::*;
 

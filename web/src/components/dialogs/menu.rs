@@ -1,9 +1,10 @@
 //! What the visitor can do to a replica or a link, or let a client do: a small dialog next to it on the stage. On a
 //! phone, the dialog is below the stage.
 
+use app_logic::scenario_changes::commands::{self, CommandGroup};
 use replication::primitives::ids::Place;
 use replication::trace::Seq;
-use scene::picture::geometry::Rect;
+use scene::shapes::geometry::Rect;
 use text::tr;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement};
@@ -13,7 +14,6 @@ use crate::app::context::AppContext;
 use crate::components::dialogs::actions::button;
 use crate::components::dialogs::requests::requests;
 use crate::platform;
-use controls::editing::commands::{self, CommandGroup};
 
 /// How far the menu stays from the edges of the stage, in pixels.
 const MARGIN: f64 = 8.0;

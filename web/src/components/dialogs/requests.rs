@@ -1,7 +1,7 @@
 //! Forms that let a client write or read what the visitor chooses.
 
-use controls::editing::one_click;
-use controls::editing::requests;
+use app_logic::scenario_changes::one_click;
+use app_logic::scenario_changes::requests;
 use replication::primitives::ids::{ClientId, KeyId};
 use replication::scenario::{ProtocolKind, ReadPolicy, Scenario, Stream};
 use scene::stage::Press;

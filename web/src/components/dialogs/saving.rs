@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use controls::links::address::Theme;
+use app_logic::links::address::Theme;
 use replication::scenario::Scenario;
 use text::tr;
 use yew::prelude::*;

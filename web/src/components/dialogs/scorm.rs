@@ -1,6 +1,6 @@
 //! The row of Share that saves a SCORM package. `web/js/scorm/save.js` makes it, and is loaded only then.
 
-use controls::links::sharing::Assignment;
+use app_logic::links::sharing::Assignment;
 use gloo_events::EventListener;
 use text::{msg, tr};
 use wasm_bindgen::JsValue;

@@ -1,7 +1,7 @@
 //! Everything by which a page can be taken elsewhere: a link, and for a run also a figure, files and a package.
 
-use controls::links::address::Theme;
-use controls::links::sharing::{CLASS_LINK, Opening, Presentation, Shareable, SharedRun};
+use app_logic::links::address::Theme;
+use app_logic::links::sharing::{CLASS_LINK, Opening, Presentation, Shareable, SharedRun};
 use playground::{Activity, Selection};
 use replication::fixes::from_the_start;
 use text::{msg, tr};

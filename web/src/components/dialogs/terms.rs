@@ -1,6 +1,6 @@
 //! Terms of the field, explained where they are met: a word in a text, and the card that says what it means.
 
-use scene::glossary::{Term, is_unspaced, marked_after};
+use narration::glossary::{Term, is_unspaced, marked_after};
 use text::language::is_translating;
 use text::tr;
 use web_sys::{Element, HtmlElement};

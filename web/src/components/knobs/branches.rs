@@ -1,7 +1,7 @@
 //! The visitor's runs as a short list, with Undo. A click goes back to a run.
 
-use controls::store::Intent;
-use controls::store::{Branch, Branches as Runs};
+use app_logic::store::Intent;
+use app_logic::store::{Branch, Branches as Runs};
 use text::{tr, trn};
 use web_sys::HtmlInputElement;
 use yew::prelude::*;

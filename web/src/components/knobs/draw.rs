@@ -1,9 +1,9 @@
-//! Draws the control of a knob, which [`controls::knobs`] describes.
+//! Draws the control of a knob, which [`app_logic::knobs`] describes.
 
 use std::rc::Rc;
 
-use controls::knobs::{Knob, KnobChange, List, Slider, Switch};
-use controls::store::SliderId;
+use app_logic::knobs::{Knob, KnobChange, List, Slider, Switch};
+use app_logic::store::SliderId;
 use text::tr;
 use yew::prelude::*;
 

@@ -1,7 +1,7 @@
 //! A line of the tab “Settings”, and a group of such lines.
 
-use controls::editing::presets::best_known;
-use controls::knobs::{Knob, KnobLine, NoteKind};
+use app_logic::knobs::{Knob, KnobLine, NoteKind};
+use app_logic::scenario_changes::presets::best_known;
 use text::language::tr_in;
 use text::tr;
 use yew::prelude::*;

@@ -10,10 +10,12 @@ mod seed;
 use std::borrow::Cow;
 use std::rc::Rc;
 
-use controls::edit::common::Scope;
-use controls::knobs::{Board, KnobGroup, KnobLine, TOLD_IN_SIGHT, narrow, story_knobs, with_locks};
-use controls::settings_tab::{groups, in_toolbar, is_found};
-use controls::writing::story_of;
+use app_logic::edit::common::Scope;
+use app_logic::knobs::{
+    Board, KnobGroup, KnobLine, TOLD_IN_SIGHT, narrow, story_knobs, with_locks,
+};
+use app_logic::settings_tab::{groups, in_toolbar, is_found};
+use app_logic::writing::story_of;
 use playground::Playground;
 use replication::primitives::time::SimTime;
 use replication::scenario::presets::{Preset, presets};
@@ -25,8 +27,8 @@ use crate::app::context::AppContext;
 use crate::app::routing;
 use crate::components::dialogs::actions::verbs;
 use crate::platform;
+use app_logic::store::PanelTab;
 use branches::Branches;
-use controls::store::PanelTab;
 use draw::in_sight;
 use line::{Group, group_name, line};
 use presets::Presets;
@@ -74,9 +76,10 @@ pub fn told_knobs(app: &AppContext) -> Html {
             scenario.to_mut().knobs = store.selection.settings();
         }
         let board = Board::of(&scenario, run);
-        match is_small {
-            true => with_locks(&board, story_knobs(&board)),
-            false => in_toolbar(&board),
+        if is_small {
+            with_locks(&board, story_knobs(&board))
+        } else {
+            in_toolbar(&board)
         }
     });
     let store = app.store();
@@ -93,7 +96,7 @@ pub fn told_knobs(app: &AppContext) -> Html {
             // A story need not have the menu of modes.
             _ = narrow(
                 &mut knobs,
-                &controls::knobs::usual_choices(&app.store().branches.first().scenario),
+                &app_logic::knobs::usual_choices(&app.store().branches.first().scenario),
             );
             None
         }

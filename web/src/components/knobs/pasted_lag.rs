@@ -1,8 +1,8 @@
 //! The lag of a real cluster, from pasted rows of `pg_stat_replication`.
 
-use controls::knobs::KnobChange;
+use app_logic::knobs::KnobChange;
+use narration::quantity::duration;
 use replication::scenario::pg_stat_replication::{self, EMPTY, QUERY, Standby, StandbyLag};
-use scene::quantity::duration;
 use text::language::sentences;
 use text::tr;
 use yew::prelude::*;

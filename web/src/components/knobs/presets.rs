@@ -2,9 +2,9 @@
 
 use std::rc::Rc;
 
-use controls::edit::common::apply_preset;
-use controls::editing::presets::{kind_named, unchanged_preset};
-use controls::knobs::{Board, open_presets};
+use app_logic::edit::common::apply_preset;
+use app_logic::knobs::{Board, open_presets};
+use app_logic::scenario_changes::presets::{kind_named, unchanged_preset};
 use replication::scenario::presets::Preset;
 use text::language::sentences;
 use text::{msg, tr};
@@ -66,12 +66,13 @@ pub fn Presets(props: &PresetsProps) -> Html {
     };
     let group = |presets: &[&Preset]| {
         let first = presets[0];
-        let label = match kind_named(&first.kind) == kind {
-            true => tr(&first.system).to_owned(),
-            false => tr!(
+        let label = if kind_named(&first.kind) == kind {
+            tr(&first.system).to_owned()
+        } else {
+            tr!(
                 "{system} (another kind: a new run)",
                 system = tr(&first.system)
-            ),
+            )
         };
         html! { <optgroup {label}>{ for presets.iter().map(option) }</optgroup> }
     };

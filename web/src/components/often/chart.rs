@@ -1,8 +1,8 @@
 //! “How often” in live traffic: the chart of the cards' rates. Its points are radio buttons that move the sliders.
 
-use controls::edit::playground::Click;
+use app_logic::edit::playground::Click;
 use playground::live::{Measure, RateChart, lane_of};
-use scene::picture::geometry::Rect;
+use scene::shapes::geometry::Rect;
 use text::tr;
 use yew::prelude::*;
 

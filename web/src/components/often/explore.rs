@@ -3,8 +3,8 @@
 use std::cell::RefCell;
 use std::rc::Rc;
 
-use controls::searches::explore::{Exploration, SearchFinding, SearchReport, Searches};
-use controls::slider_map::FieldFinding;
+use app_logic::searches::explore::{Exploration, SearchFinding, SearchReport, Searches};
+use app_logic::slider_map::FieldFinding;
 use replication::promise::Promise;
 use replication::warning::beyond_the_model;
 use text::tr;

@@ -1,8 +1,8 @@
 //! The map as a table of buttons. It is one stop for the Tab key, and the arrow keys move within it.
 
-use controls::edit::common::move_sliders;
-use controls::slider_map::{FieldFinding, SliderMap};
-use controls::survey::has_same_runs;
+use app_logic::edit::common::move_sliders;
+use app_logic::slider_map::{FieldFinding, SliderMap};
+use app_logic::survey::has_same_runs;
 use playground::Parameter;
 use text::tr;
 use yew::prelude::*;

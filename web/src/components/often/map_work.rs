@@ -3,8 +3,8 @@
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 
-use controls::slider_map::SliderMap;
-use controls::survey::SeedBatch;
+use app_logic::slider_map::SliderMap;
+use app_logic::survey::SeedBatch;
 use gloo_timers::callback::Timeout;
 use replication::survey::Survey;
 use yew::prelude::*;

@@ -10,8 +10,8 @@ mod possible;
 use std::cell::RefCell;
 use std::sync::Arc;
 
-use controls::slider_map::FieldFinding;
-use controls::survey::has_same_runs;
+use app_logic::slider_map::FieldFinding;
+use app_logic::survey::has_same_runs;
 use replication::promise::{Promise, single_runs_only};
 use replication::scenario::Scenario;
 use text::tr;
@@ -21,8 +21,8 @@ use crate::app::context::{AppContext, AppProps};
 use crate::app::routing;
 use crate::components::results::caveat::use_caveat;
 use crate::platform;
+use app_logic::store::Generation;
 use chart::TrafficChart;
-use controls::store::Generation;
 use explore::Ever;
 use grid::Grid;
 use map_work::{use_map, with_map};
@@ -163,7 +163,8 @@ fn use_promise(app: &AppContext) -> UseStateHandle<Promise> {
             .filter(|promise| promise.is_standard())
     };
     let promise = use_state_eq(|| {
-        let own = scene::own_promises(&app.store().scenario).find(|promise| promise.is_standard());
+        let own = run_index::featured_promises(&app.store().scenario)
+            .find(|promise| promise.is_standard());
         let told = app
             .current_violation()
             .and_then(|number| promise_of(app, number));

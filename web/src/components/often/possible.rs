@@ -3,7 +3,7 @@
 use std::cell::RefCell;
 use std::rc::Rc;
 
-use controls::searches::results::{Chip, Listed, ResultRow, ResultTable};
+use app_logic::searches::results::{Chip, Listed, ResultRow, ResultTable};
 use text::language::{joined, name};
 use text::tr;
 use yew::prelude::*;

@@ -1,6 +1,6 @@
 //! The switch between the playground's two activities.
 
-use controls::edit::playground::Click;
+use app_logic::edit::playground::Click;
 use playground::{Activity, Film, PlaygroundScene, Setup};
 use yew::prelude::*;
 

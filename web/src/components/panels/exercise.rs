@@ -2,12 +2,12 @@
 
 use std::sync::Arc;
 
-use controls::edit::{CursorTarget, story};
-use controls::knobs::Board;
-use controls::links::host::HostEvent;
-use controls::searches::exercise::{LOCKED, breaks_a_lock, remarks, said, task};
-use controls::searches::fixes::{Job, WorkProgress};
-use controls::writing::story_of;
+use app_logic::edit::{CursorTarget, story};
+use app_logic::knobs::Board;
+use app_logic::links::host::HostEvent;
+use app_logic::searches::exercise::{LOCKED, breaks_a_lock, remarks, said, task};
+use app_logic::searches::fixes::{Job, WorkProgress};
+use app_logic::writing::story_of;
 use gloo_timers::callback::Timeout;
 use replication::fixes::{Attempt, AttemptOutcome};
 use replication::primitives::time::SimTime;
@@ -172,7 +172,7 @@ fn start_again(app: &AppContext) {
 /// the result.
 fn play(app: &AppContext, outcome: Option<&AttemptOutcome>, failing_seed: Option<u64>) {
     let fails_here = matches!(outcome, Some(AttemptOutcome::Broken { promise, .. })
-        if app.with(|run, _| scene::first_of(run, *promise)).is_some());
+        if app.with(|run, _| run_index::first_violation_index(run, *promise)).is_some());
     match failing_seed.filter(|seed| !fails_here && *seed != app.store().seed) {
         Some(seed) => app.reseed(&seed.to_string()),
         None => app.restart(),

@@ -1,6 +1,6 @@
 //! What the visitor has added to the playground: fixes with their prices, a preset, settings and actions.
 
-use controls::edit::playground::Click;
+use app_logic::edit::playground::Click;
 use playground::{ExtraLabel, Playground};
 use text::tr;
 use yew::prelude::*;
@@ -14,7 +14,7 @@ use crate::platform;
 pub fn Extras(props: &AppProps) -> Html {
     let tried = props.app.store().tried_setup.clone();
     let (labels, is_current) = use_derived(&props.app, move |playground: &Playground| {
-        let mut labels = playground.labels(controls::knobs::setting_name);
+        let mut labels = playground.labels(app_logic::knobs::setting_name);
         let tried = tried.clone();
         labels.extend(tried.map(|tried| playground.label_of_setup(tried.name, tried.before)));
         labels

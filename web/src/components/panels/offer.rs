@@ -1,6 +1,6 @@
 //! What a broken promise offers: its best fix as one button, and the panel that explains it.
 
-use controls::edit::common::apply_remedy;
+use app_logic::edit::common::apply_remedy;
 use playground::payment::PaymentResult;
 use playground::{Harm, Remedy};
 use replication::run::Run;
@@ -13,7 +13,7 @@ use crate::app::context::{AppContext, AppProps, RenderGroup, use_ticks};
 use crate::app::routing;
 use crate::components::widgets::derived::use_deferred;
 use crate::platform;
-use controls::store::{PageState, PanelTab};
+use app_logic::store::{PageState, PanelTab};
 
 /// How long a violation has to stay before fixes are tried, in milliseconds. So a slider that passes by never waits.
 const REST_MS: u32 = 250;
@@ -77,8 +77,10 @@ fn current_harm(
         {
             return Some((episode.lost_write_violation(run), Harm::LostWrite));
         }
-        violation = violation
-            .or_else(|| scene::fresh_harm(run, index).and(scene::harm_on_screen(run, index)));
+        violation = violation.or_else(|| {
+            narration::headline_violation(run, index)
+                .and(run_index::visible_read_violation(run, index))
+        });
     }
     let promise = run.violations().get(violation?)?.promise;
     Some((violation, Harm::Violation(promise)))

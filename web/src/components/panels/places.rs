@@ -1,4 +1,4 @@
-//! Where the bar at the top leads. `crates/xtask` includes this file, for the pages that have no program.
+//! Where the bar at the top leads. `crates/dev/xtask` includes this file, for the pages that have no program.
 
 use text::msg;
 

@@ -1,6 +1,6 @@
 //! The row above a story: the settings that it is about, and the way to all others.
 
-use controls::store::PanelTab;
+use app_logic::store::PanelTab;
 use text::tr;
 use yew::prelude::*;
 

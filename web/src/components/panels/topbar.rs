@@ -16,7 +16,7 @@ use crate::components::stage::caption::language_of;
 use crate::components::widgets::after_sliding::after_sliding;
 use crate::platform;
 use crate::platform::listeners::use_listener;
-use controls::store::Overlay;
+use app_logic::store::Overlay;
 
 /// The properties of the top of the page.
 #[derive(Properties)]

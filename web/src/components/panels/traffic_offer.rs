@@ -1,11 +1,11 @@
 //! **Try** and **Why** in live traffic. They are about what the headline says: the chosen promise, or a lost write.
 
-use controls::edit::playground::Click;
-use controls::store::PanelTab;
+use app_logic::edit::playground::Click;
+use app_logic::store::PanelTab;
 use playground::live::Headline;
 use playground::{Harm, offer};
 use replication::promise::Promise;
-use scene::PICTURED;
+use run_index::READ_PROMISES;
 use text::tr;
 use yew::prelude::*;
 
@@ -87,7 +87,7 @@ fn subject(app: &AppContext, last: Option<Subject>) -> Option<Subject> {
         };
         let harm = match promise {
             Promise::NoAckedWriteLost => Harm::LostWrite,
-            _ if PICTURED.contains(&promise) => Harm::Violation(promise),
+            _ if READ_PROMISES.contains(&promise) => Harm::Violation(promise),
             _ => return None,
         };
         Some(Subject { harm, violation })

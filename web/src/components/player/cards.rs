@@ -1,12 +1,12 @@
 //! The playground's cards, one for each promise. A card says how its promise stands, lights up during a violation, and shows one.
 //! In live traffic, the cards are also tabs that choose the picture.
 
-use controls::edit::playground::Click;
-use controls::store::{Overlay, PageState};
-use controls::texts::announcements::ViolationAnnouncer;
+use app_logic::edit::playground::Click;
+use app_logic::store::{Overlay, PageState};
+use app_logic::texts::announcements::ViolationAnnouncer;
 use playground::live::{self, SEEDS};
 use playground::{Card, Standing, payment};
-use scene::stage::traffic::harms_in_span;
+use scene::traffic::harms_in_span;
 use text::tr;
 use wasm_bindgen::JsCast;
 use web_sys::HtmlElement;

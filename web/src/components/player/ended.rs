@@ -1,6 +1,6 @@
 //! How a run ended.
 
-use controls::texts::words::over;
+use app_logic::texts::words::over;
 use text::tr;
 use yew::prelude::*;
 
@@ -10,8 +10,8 @@ use crate::app::context::AppContext;
 pub fn ended(app: &AppContext) -> Html {
     let simulation = app.run();
     let end = simulation.end_reason().map(over);
-    let first = app.with(|run, _| scene::verdict_words(run));
-    match simulation.with_second_run(|run, _| scene::verdict_words(run)) {
+    let first = app.with(|run, _| narration::verdict_words(run));
+    match simulation.with_second_run(|run, _| narration::verdict_words(run)) {
         None => html! { <span>{ end }{ " " }{ first }</span> },
         Some(second) => {
             html! { <span>{ end }<b>{ " " }{ tr!("First run:") }{ " " }</b>{ first }<b>{ " " }{ tr!("Second run:") }{ " " }</b>{ second }</span> }

@@ -1,6 +1,6 @@
 //! Finds out whether a visitor's change has helped only by luck. The end of the story then says so.
 
-use controls::searches::fixes::{Job, WorkProgress};
+use app_logic::searches::fixes::{Job, WorkProgress};
 use replication::fixes::Attempt;
 use yew::prelude::*;
 

@@ -10,7 +10,7 @@ use yew::prelude::*;
 
 use crate::app::context::AppContext;
 use crate::paint::svg_number;
-use controls::store::PanelTab;
+use app_logic::store::PanelTab;
 
 /// The least distance between two marks of violations, in pixels.
 const APART: f64 = 13.0;

@@ -11,9 +11,10 @@ pub mod notices;
 pub mod timeline;
 pub mod tools;
 
-use controls::edit::playground::is_at_result;
+use app_logic::edit::playground::is_at_result;
+use app_logic::store::{PanelTab, RunPicture, StopReason};
+use narration::quantity::{clock, timestamp};
 use replication::primitives::time::SimTime;
-use scene::quantity::{clock, moment};
 use text::tr;
 use yew::prelude::*;
 
@@ -24,7 +25,6 @@ use crate::components::sidebar::has_links;
 use crate::components::widgets::after_sliding::after_sliding;
 use crate::components::widgets::per_tick::per_tick;
 use crate::platform;
-use controls::store::{PanelTab, RunPicture, StopReason};
 use timeline::Timeline;
 
 /// The number of places on the scrubber.
@@ -92,7 +92,7 @@ pub fn transport(app: &AppContext) -> Html {
                     max={span_us.div_ceil(place_us).to_string()}
                     step="1"
                     value={(now.0.saturating_sub(first_us) / place_us).to_string()}
-                    aria-valuetext={moment(now.0)}
+                    aria-valuetext={timestamp(now.0)}
                     oninput={on_scrub}
                 />
             </div>

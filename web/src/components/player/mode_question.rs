@@ -1,6 +1,6 @@
 //! The question that a card asks if its promise can't break in the chosen mode.
 
-use controls::edit::playground::Click;
+use app_logic::edit::playground::Click;
 use playground::Setup;
 use playground::payment::WEAKEST;
 use replication::promise::Promise;

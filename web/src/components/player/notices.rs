@@ -9,7 +9,7 @@ use crate::app::routing;
 use crate::components::player::ended::ended;
 use crate::components::player::making::Making;
 use crate::components::player::tools::{offers_undo, undo};
-use controls::store::StopReason;
+use app_logic::store::StopReason;
 
 /// The notices that hold at the cursor. Usually there are none.
 pub fn notices(app: &AppContext) -> Html {
@@ -35,9 +35,11 @@ fn status(app: &AppContext) -> Html {
         return html! { <strong class="paused-note">{ tr!("Paused: a promise was broken.") }</strong> };
     }
     // The narration already says how the story ended.
-    let is_said = app.with(|run, index| !index.captions.is_empty() || scene::is_told(run, index));
-    match simulation.end_reason().is_some() && !is_said {
-        true => ended(app),
-        false => Html::default(),
+    let is_said =
+        app.with(|run, index| !index.captions.is_empty() || narration::is_narrated(run, index));
+    if simulation.end_reason().is_some() && !is_said {
+        ended(app)
+    } else {
+        Html::default()
     }
 }

@@ -125,7 +125,7 @@ impl StripBasis {
         let (app, simulation) = (&self.app, &self.app.run());
         let end = SimTime(simulation.length_us());
         let is_shown = |run: &dyn Run, violation: &Violation| {
-            !app.is_exam && (shows_all(app) || scene::is_about(run, violation.promise))
+            !app.is_exam && (shows_all(app) || run_index::is_relevant(run, violation.promise))
         };
         let strip = simulation.with_pacing(|pacing| {
             let cached = simulation.cached();

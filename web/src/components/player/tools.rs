@@ -1,6 +1,6 @@
 //! The player's other controls: the switch between stage and diagram, and a button that opens speed and steps.
 
-use controls::store::Intent;
+use app_logic::store::Intent;
 use playback::speed::Speed;
 use playground::Control;
 use replication::primitives::time::SimTime;
@@ -15,7 +15,7 @@ use crate::app::routing;
 use crate::components::sidebar::has_links;
 use crate::components::widgets::after_sliding::after_sliding;
 use crate::platform;
-use controls::store::{PageState, PanelTab, RunPicture};
+use app_logic::store::{PageState, PanelTab, RunPicture};
 
 /// Everything in the player but the main button and the time line.
 pub fn player_tools(app: &AppContext) -> Html {
@@ -71,7 +71,7 @@ fn PlayerTools(props: &AppProps) -> Html {
                     if is_single && !is_link { { switch(app, close) } }
                     { steps(app) }
                     { speed_slider(app) }
-                    if is_single && !routing::is_embedded() && app.with(scene::is_told) { { auto_resume_checkbox(app) } }
+                    if is_single && !routing::is_embedded() && app.with(|run, index| narration::is_narrated(run, index)) { { auto_resume_checkbox(app) } }
                 </div>
             }
             if is_single && !store.is_playground() { { switch(app, Callback::noop()) } }

@@ -1,6 +1,6 @@
 //! Why requests have failed or stalled.
 
-use controls::store::Generation;
+use app_logic::store::Generation;
 use playback::cached_run::SimulationProgress;
 use replication::measure::outage::failure::{Failure, failures, first_of_each_kind};
 use replication::root_cause::Reruns;
@@ -40,7 +40,7 @@ impl Failures {
             self.past = self.firsts.partition_point(is_past);
             for (first, _) in self.firsts[..self.past].iter().skip(self.explained.len()) {
                 let cause = self.reruns.failure_cause(run, first);
-                let cause = scene::failure_cause_words(run, index, first, &cause);
+                let cause = narration::failure_cause_words(run, index, first, &cause);
                 self.explained.push(paragraphs(&cause));
             }
         });

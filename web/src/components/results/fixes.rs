@@ -1,11 +1,11 @@
 //! The tab “Fixes”: the changes that keep a broken promise, and those that only sound right.
 
-use controls::fix_list::{FixGroup, InForce};
-use controls::searches::fixes::{Job, WorkProgress};
+use app_logic::fix_list::{FixGroup, InForce};
+use app_logic::searches::fixes::{Job, WorkProgress};
+use narration::FixRow;
 use playback::violations::current_or_upcoming_violation;
 use replication::fixes::Finding;
 use replication::promise::Promise;
-use scene::FixRow;
 use text::{tr, trn};
 use yew::prelude::*;
 
@@ -154,12 +154,13 @@ fn fix(app: &AppContext, row: &FixRow, is_applied: bool) -> Html {
         Finding::Luck => "✗",
         _ => row.mark,
     };
-    let (word, title) = match is_applied {
-        true => (
+    let (word, title) = if is_applied {
+        (
             tr!(context: "button: this fix is being tried", "Trying"),
             Some(tr!("Take it back")),
-        ),
-        false => (tr!(context: "button: try a fix", "Try"), None),
+        )
+    } else {
+        (tr!(context: "button: try a fix", "Try"), None)
     };
     let onclick = app.run_callback(move |app, _| app.try_fix((!is_applied).then_some(number)));
     html! {

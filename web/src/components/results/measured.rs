@@ -1,8 +1,7 @@
 //! The measurements up to the cursor.
 
-use scene::charts::{
-    Chart, ChartRow, ChartShape, Measure, PLOT_H, PLOT_W, recovery, stopped_early,
-};
+use narration::ending::stopped_early;
+use scene::charts::{Chart, ChartRow, ChartShape, Measure, PLOT_H, PLOT_W, recovery};
 use scene::{ChartData, Tone};
 use text::language::sentences;
 use text::tr;

@@ -3,12 +3,12 @@
 
 use std::rc::Rc;
 
-use controls::store::RunPicture;
+use app_logic::store::RunPicture;
+use narration::Caption;
 use playback::simulation::Simulation;
 use playground::picture::key_moment;
 use playground::{Control, ModeRows, Playground, Question, Status, live};
 use replication::primitives::time::SimTime;
-use scene::Caption;
 use scene::export::frames::Frames;
 use scene::export::still::Still;
 use text::tr;
@@ -93,7 +93,7 @@ fn view(app: &AppContext, drawn: &Drawn) -> Html {
     let (selection, rates) = (&store.selection, &store.rates);
     let status = Status::at(&drawn.playground, run, index);
     let words = (drawn.film_caption.clone())
-        .or_else(|| scene::figure_caption(run, index))
+        .or_else(|| narration::figure_caption(run, index))
         .unwrap_or_else(|| live::caption(&status, selection, (run, index), rates));
     let has_cards = store.live_traffic().is_some() && !is_compact(&store);
     let cards = has_cards.then(|| live::cards(&status, selection, run, rates, &[]));

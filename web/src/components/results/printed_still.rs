@@ -3,11 +3,12 @@
 
 use std::sync::Arc;
 
-use controls::knobs::{Board, story_knobs};
-use controls::links::address::{StorySource, listed_key_moment, printed};
-use controls::writing::still_of;
+use app_logic::knobs::{Board, story_knobs};
+use app_logic::links::address::{StorySource, listed_key_moment, printed};
+use app_logic::store::RunPicture;
+use app_logic::writing::still_of;
+use narration::Caption;
 use replication::primitives::time::SimTime;
-use scene::Caption;
 use scene::export::frames::{Frames, PictureStyle, Subject};
 use scene::export::shots::rest;
 use scene::export::still::Still;
@@ -16,7 +17,6 @@ use yew::prelude::*;
 
 use crate::app::context::{AppContext, TickProps, use_ticks};
 use crate::app::{language, routing, url_writer};
-use controls::store::RunPicture;
 
 /// The size of a figure on paper. At this size, the type of a stage is not scaled down.
 pub(super) const WHOLE: (u32, u32) = (720, 420);

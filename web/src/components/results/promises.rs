@@ -1,8 +1,8 @@
 //! All promises: the broken ones, and the others on request.
 
+use narration::PromiseRow;
 use playback::verdicts::Verdicts;
 use replication::promise::State;
-use scene::PromiseRow;
 use text::{tr, trn};
 use yew::prelude::*;
 

@@ -1,11 +1,13 @@
 //! One violation: its promise, its diagram, its steps and its root cause.
 
+use app_logic::store::Generation;
+use narration::RootCauseWords;
+use narration::quantity::timestamp;
 use playback::cached_run::SimulationProgress;
 use playback::violations::{Adjacent, adjacent_violations, violation_time};
 use replication::promise::{DETAILS_MAX, Violation};
 use replication::root_cause::Reruns;
-use scene::quantity::moment;
-use scene::{RootCauseWords, Walkthrough};
+use scene::Walkthrough;
 use text::tr;
 use yew::prelude::*;
 
@@ -14,7 +16,6 @@ use crate::components::dialogs::terms::Prose;
 use crate::components::results::why::folded;
 use crate::paint::{render_shapes, svg_number};
 use crate::platform;
-use controls::store::Generation;
 
 /// While time runs, a violation is told for at least this long, in milliseconds, unless time stops at another one.
 const READ_MS: f64 = 10_000.0;
@@ -70,7 +71,7 @@ impl ToldCase {
                 known,
                 since_ms: platform::now_ms(),
                 walkthrough: scene::walkthrough(run, index, &violation, &cause),
-                cause: scene::root_cause_words(run, index, &violation, &cause),
+                cause: narration::root_cause_words(run, index, &violation, &cause),
                 violation,
                 reruns,
             }
@@ -133,7 +134,7 @@ fn cases(app: &AppContext, number: usize) -> Html {
     html! {
         <>
             { way(earlier, "earlier", tr!("Earlier case"), "‹") }
-            <button type="button" class="link at" title={tr!("Go to that moment")} onclick={app.run_callback(move |app, _| app.show_violation(number))}>{ tr!(context: "a moment", "at {time}", time = moment(at.0)) }</button>
+            <button type="button" class="link at" title={tr!("Go to that moment")} onclick={app.run_callback(move |app, _| app.show_violation(number))}>{ tr!(context: "a moment", "at {time}", time = timestamp(at.0)) }</button>
             { way(later, "later", tr!("Later case"), "›") }
         </>
     }
@@ -162,7 +163,7 @@ pub(super) fn exactly(app: &AppContext, case: &ToldCase) -> Html {
     let count = app.with(|run, _| run.verdict(violation.promise).violations);
     let content = html! {
         <>
-            <p>{ app.with(|run, index| scene::plain_words(run, index, violation)) }</p>
+            <p>{ app.with(|run, index| narration::plain_words(run, index, violation)) }</p>
             <p>{ &violation.sentence }</p>
             if count > DETAILS_MAX {
                 <p>{ tr!("If a promise has broken {DETAILS_MAX} times, only one case in each second gets a mark. All are counted.") }</p>

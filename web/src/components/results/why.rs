@@ -69,9 +69,10 @@ pub fn Why(props: &TickProps) -> Html {
 }
 
 fn is_in_use() -> bool {
-    let selector = match platform::matches_media("(hover: hover)") {
-        true => POINTED_AT,
-        false => TOUCHED,
+    let selector = if platform::matches_media("(hover: hover)") {
+        POINTED_AT
+    } else {
+        TOUCHED
     };
     platform::document().is_some_and(|page| matches!(page.query_selector(selector), Ok(Some(_))))
 }
@@ -83,7 +84,7 @@ pub(super) fn folded(name: impl Into<AttrValue>, content: Html) -> Html {
 
 /// What each key should hold.
 fn true_values(app: &AppContext) -> Html {
-    let mut lines = app.with(scene::true_values);
+    let mut lines = app.with(|run, index| narration::true_values(run, index));
     if lines.is_empty() {
         lines.push(tr!("No write is “done” yet.").to_owned());
     }
@@ -95,7 +96,7 @@ fn true_values(app: &AppContext) -> Html {
 
 /// The writes that a failover discarded, if there are any, with what their clients had been told.
 fn discarded(app: &AppContext) -> Html {
-    let writes = app.with(scene::discarded_writes);
+    let writes = app.with(|run, index| narration::discarded_writes(run, index));
     if writes.is_empty() {
         return Html::default();
     }
@@ -134,9 +135,10 @@ fn backups(app: &AppContext) -> Html {
 fn summary(app: &AppContext) -> Html {
     let store = app.store();
     let story = story_text(&store.branches.first().scenario.story);
-    let whose = match app.store().scenario.story.is_empty() {
-        true => tr!("The original story"),
-        false => tr!("This story"),
+    let whose = if app.store().scenario.story.is_empty() {
+        tr!("The original story")
+    } else {
+        tr!("This story")
     };
     html! { if !story.is_empty() { { folded(whose, html! { <p lang={language_of(app, story)}>{ story }</p> }) } } }
 }

@@ -1,6 +1,6 @@
 //! The links below the sliders: to all other settings, to the other pictures of the run, and to its speed and steps.
 
-use controls::store::{Intent, RunPicture};
+use app_logic::store::{Intent, RunPicture};
 use text::tr;
 use yew::prelude::*;
 

@@ -7,7 +7,7 @@ mod sliders;
 mod tabs;
 mod what_if;
 
-use controls::store::PageState;
+use app_logic::store::PageState;
 use playground::{Control, Setup};
 use text::tr;
 use yew::prelude::*;

@@ -1,6 +1,6 @@
 //! The table of modes. Each row is a radio button, and each of its cells plays the case that it reports.
 
-use controls::edit::playground::Click;
+use app_logic::edit::playground::Click;
 use playground::{Cell, ModeRow, ModeRows, PlaygroundScene, Question, Setup};
 use text::tr;
 use yew::prelude::*;

@@ -1,6 +1,6 @@
 //! The sliders for N, W, R and the lag, each with its fact.
 
-use controls::edit::playground::Click;
+use app_logic::edit::playground::Click;
 use playground::{Control, Parameter, Setup, Status, slider_fact};
 use yew::prelude::*;
 

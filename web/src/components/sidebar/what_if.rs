@@ -1,7 +1,7 @@
 //! What if: a button for each situation. The pressed one ends its situation.
 
-use controls::edit::playground::Click;
-use controls::store::RunPicture;
+use app_logic::edit::playground::Click;
+use app_logic::store::RunPicture;
 use playground::{Activity, Setup, Situation};
 use text::tr;
 use yew::prelude::*;

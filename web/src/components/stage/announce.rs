@@ -1,8 +1,8 @@
-//! Tells screen readers what happens; [`controls::texts::announcements`] chooses the words.
+//! Tells screen readers what happens; [`app_logic::texts::announcements`] chooses the words.
 
-use controls::texts::announcements::{Announcer, Situation, second_run_violation};
+use app_logic::texts::announcements::{Announcer, Situation, second_run_violation};
+use narration::Caption;
 use playground::payment::PaymentResult;
-use scene::Caption;
 use text::language::sentences;
 use yew::prelude::*;
 

@@ -3,7 +3,7 @@
 //! Scissors, power buttons and those of an idle person are hidden until the visitor points, tabs or taps. A finger can't
 //! point, so its first tap only shows them.
 
-use controls::editing::one_click;
+use app_logic::scenario_changes::one_click;
 use scene::stage::Button;
 use wasm_bindgen::JsCast;
 use yew::prelude::*;

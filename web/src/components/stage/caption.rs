@@ -1,9 +1,10 @@
 //! The sentence above the stage, which says what it shows.
 
-use controls::edit::playground::is_at_result;
-use scene::language::{ENGLISH, of_story};
-use scene::{Caption, CaptionTime};
-use text::language::sentences;
+use app_logic::edit::playground::is_at_result;
+use app_logic::store::{PageState, RunPicture};
+use narration::story_language::of_story;
+use narration::{Caption, CaptionTime};
+use text::language::{ENGLISH, sentences};
 use text::tr;
 use yew::prelude::*;
 
@@ -12,7 +13,6 @@ use crate::app::context::AppContext;
 use crate::app::language;
 use crate::components::dialogs::terms::Prose;
 use crate::platform;
-use controls::store::{PageState, RunPicture};
 
 /// The caption of a story or of the playground: a headline, and one or two more sentences.
 pub fn caption(app: &AppContext) -> Html {
@@ -82,14 +82,14 @@ pub fn of_story_or_traffic(app: &AppContext) -> Caption {
             headline: tr!("Once more, slowly…").to_owned(),
             text: example_note(&store).to_owned(),
         },
-        Some(status) => scene::figure_caption(run, index).unwrap_or_else(|| {
+        Some(status) => narration::figure_caption(run, index).unwrap_or_else(|| {
             let mut caption =
                 playground::live::caption(status, &store.selection, (run, index), &store.rates);
             caption.text = sentences(&[&*caption.text, example_note(&store)]);
             caption
         }),
-        None if store.picture == RunPicture::Diagram => scene::diagram_caption(run, index, lit),
-        None => scene::caption(run, index, lit),
+        None if store.picture == RunPicture::Diagram => narration::diagram_caption(run, index, lit),
+        None => narration::caption(run, index, lit),
     })
 }
 
@@ -122,7 +122,7 @@ fn view(
         CaptionTime::WholeStory => tr!("The story"),
         CaptionTime::Earlier => tr!("A moment ago"),
     });
-    let is_long = caption.is_long();
+    let is_long = scene::shapes::label::is_long_headline(&caption.headline);
     let headline = AttrValue::from(caption.headline);
     // Looking for the glossary's terms would slow a slider down.
     let prose = |text: AttrValue, after: AttrValue| html! { if app.store().is_dragging() { { text } } else { <Prose {text} {after}/> } };

@@ -1,12 +1,12 @@
 //! What the signs on the stage and on the time line mean.
 
-use controls::texts::help::{CELLS, COPY, CROSS, CROWNS, MARKS};
+use app_logic::texts::help::{CELLS, COPY, CROSS, CROWNS, MARKS};
 use playback::marks::MarkShape;
-use scene::messages::ChipShape;
-use scene::messages::legend::{CHIP_RADIUS, LegendRow, legend};
-use scene::picture::geometry::{Point, Rect};
-use scene::picture::glyphs;
+use scene::shapes::geometry::{Point, Rect};
+use scene::shapes::glyphs;
 use scene::stage::CellState;
+use scene::stage::messages::ChipShape;
+use scene::stage::messages::legend::{CHIP_RADIUS, LegendRow, legend};
 use text::tr;
 use yew::prelude::*;
 

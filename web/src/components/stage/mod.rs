@@ -14,10 +14,11 @@ pub mod traffic;
 use std::cell::RefCell;
 use std::rc::Rc;
 
+use app_logic::store::Overlay;
 use replication::primitives::ids::Place;
+use run_index::{DisplayOptions, Subject};
 use scene::Stage as Scene;
-use scene::options::{SceneOptions, Subject};
-use scene::picture::geometry::{Point, Rect};
+use scene::shapes::geometry::{Point, Rect};
 use scene::stage::{Actor, Wire};
 use text::language::title;
 use text::tr;
@@ -34,7 +35,6 @@ use crate::paint::chips::{ChipPainter, Viewport};
 use crate::paint::{render_shapes, svg_number};
 use crate::platform;
 use buttons::Buttons;
-use controls::store::Overlay;
 use sight::use_sight;
 
 /// The stage's painter, which is `None` until the stage is mounted.
@@ -44,7 +44,7 @@ type SharedPainter = Rc<RefCell<Option<ChipPainter>>>;
 #[component]
 pub fn Stage(props: &TickProps) -> Html {
     let app = props.app.clone();
-    let is_traffic = SceneOptions::of(&app.store().scenario).subject == Subject::Traffic;
+    let is_traffic = DisplayOptions::of(&app.store().scenario).subject == Subject::Traffic;
     let is_chunk_loaded = use_common(is_traffic).is_some();
     if !is_traffic {
         html! { <StoryStage {app} group={props.group}/> }

@@ -5,11 +5,11 @@
 use std::cell::RefCell;
 use std::rc::Rc;
 
-use controls::edit::playground::Click;
-use controls::store::Overlay;
+use app_logic::edit::playground::Click;
+use app_logic::store::Overlay;
 use replication::primitives::time::SimTime;
-use scene::picture::geometry::{Point, Rect};
-use scene::stage::traffic::{Controls, Picture, View, controls, legible_height};
+use scene::shapes::geometry::{Point, Rect};
+use scene::traffic::{Controls, Picture, View, controls, legible_height};
 use text::language::title;
 use text::tr;
 use web_sys::Element;

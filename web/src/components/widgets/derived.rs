@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use controls::store::OpenRun;
+use app_logic::store::OpenRun;
 use gloo_timers::callback::Timeout;
 use playground::Playground;
 use yew::prelude::*;

@@ -56,9 +56,12 @@ pub fn Slider(props: &Props) -> Html {
     };
     let oninput = {
         let (dragged, turn, is_continuous) = (dragged.setter(), turn.clone(), props.is_continuous);
-        Callback::from(move |event: InputEvent| match is_continuous {
-            true => turn.emit(platform::changed(&event)),
-            false => dragged.set(platform::changed(&event)),
+        Callback::from(move |event: InputEvent| {
+            if is_continuous {
+                turn.emit(platform::changed(&event))
+            } else {
+                dragged.set(platform::changed(&event))
+            }
         })
     };
     let onchange = {
@@ -68,12 +71,13 @@ pub fn Slider(props: &Props) -> Html {
             let value =
                 platform::changed(&event).filter(|value| *value != before && !is_continuous);
             let turn = turn.clone();
-            match is_by_key.take() {
-                true => drop(waiting.replace(Some((
+            if is_by_key.take() {
+                drop(waiting.replace(Some((
                     value,
                     Timeout::new(KEYS_MS, move || turn.emit(value)),
-                )))),
-                false => turn.emit(value),
+                ))))
+            } else {
+                turn.emit(value)
             }
         })
     };

@@ -8,7 +8,7 @@ use yew::prelude::*;
 
 use crate::platform;
 
-/// Hears a file's name, and either its bytes or the reason for a refusal. [`controls::judged::text_in`] makes a text of the bytes.
+/// Hears a file's name, and either its bytes or the reason for a refusal. [`app_logic::history_report::text_in`] makes a text of the bytes.
 pub type OnFile = Callback<(String, Result<Uint8Array, String>)>;
 
 /// Reads the file that the visitor has just chosen.

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use controls::searches::offers::Offer;
+use app_logic::searches::offers::Offer;
 use text::language::{sentences, title};
 use text::tr;
 use yew::prelude::*;

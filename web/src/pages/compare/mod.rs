@@ -7,11 +7,11 @@ mod choose;
 mod results;
 mod standing;
 
-use controls::store::Intent;
+use app_logic::store::Intent;
 use std::rc::Rc;
 
-use controls::searches::offers::{CompareOffer, Offer, offers};
-use controls::store::Branches;
+use app_logic::searches::offers::{CompareOffer, Offer, offers};
+use app_logic::store::Branches;
 use replication::fixes;
 use replication::scenario::Scenario;
 use text::language::title;
@@ -32,8 +32,8 @@ use crate::components::stage::announce::Announce;
 use crate::components::stage::caption::{language_of, pauses_for_words};
 use crate::components::widgets::per_tick::per_tick;
 use crate::platform;
+use app_logic::store::{Comparison, SecondRun};
 use choose::Choose;
-use controls::store::{Comparison, SecondRun};
 use results::{Results, use_outcomes};
 use standing::Standing;
 
@@ -174,7 +174,8 @@ fn Pair(props: &PairProps) -> Html {
 
 /// The caption of one run.
 fn says(app: &AppContext) -> Html {
-    let caption = app.with_highlighted(scene::state_caption);
+    let caption = app
+        .with_highlighted(|run, index, violation| narration::state_caption(run, index, violation));
     let of_text = language_of(app, &caption.text);
     let headline = AttrValue::from(caption.headline);
     html! {

@@ -2,8 +2,8 @@
 
 use std::rc::Rc;
 
-use scene::narration::compare::unequal_lengths;
-use scene::{OutcomeRow, RunSummary, outcome_rows};
+use narration::compare::unequal_lengths;
+use narration::{OutcomeRow, RunSummary, outcome_rows};
 use text::tr;
 use yew::prelude::*;
 

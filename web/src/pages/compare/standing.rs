@@ -1,9 +1,9 @@
 //! Above each stage: whether its run keeps the promise, and the run's own clock.
 
+use narration::compare::verdicts;
+use narration::quantity::clock;
 use replication::promise::State;
 use replication::warning::is_unsure;
-use scene::narration::compare::verdicts;
-use scene::quantity::clock;
 use text::tr;
 use yew::prelude::*;
 

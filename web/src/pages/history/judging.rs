@@ -4,9 +4,9 @@ use std::cell::RefCell;
 use std::rc::Rc;
 
 use ::exports::Format;
-use controls::judged::{Judged, SAVE_AS_CSV, text_in};
-use controls::links::history::LinkedHistory;
-use controls::storage::drafts;
+use app_logic::history_report::{Judged, SAVE_AS_CSV, text_in};
+use app_logic::links::history::LinkedHistory;
+use app_logic::storage::drafts;
 use js_sys::Uint8Array;
 use text::address::Page;
 use text::language::in_english;

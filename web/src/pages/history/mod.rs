@@ -1,11 +1,10 @@
 //! The page that judges a history: one that the visitor brings, or the history of the run.
 
+mod bars;
 mod judging;
 
-use controls::judged::{
-    Drawing, EXAMPLES, FILE_BYTES_MAX, Judged, JudgedOperation, Proof, VerdictRow,
-};
-use controls::links::sharing::Shareable;
+use app_logic::history_report::{EXAMPLES, FILE_BYTES_MAX, Judged, Proof, VerdictRow};
+use app_logic::links::sharing::Shareable;
 use text::address::{HISTORY_EXAMPLE, Page};
 use text::language::in_english;
 use web_sys::HtmlInputElement;
@@ -17,8 +16,8 @@ use crate::app::sharing::use_shareable;
 use crate::components::widgets::text_file::{FileError, read_chosen, use_dropped_file};
 use crate::pages::back::way_back;
 use crate::pages::heading;
-use crate::paint::svg_number;
 use crate::platform;
+use bars::ProofBars;
 use judging::{Judging, bytes_of, use_judging};
 
 const EXAMPLE: &str = r#"{"initial":{"price":10}}
@@ -197,7 +196,7 @@ fn row(row: &VerdictRow, with_proof: bool) -> Html {
 fn proof(proof: &Proof) -> Html {
     html! {
         <div class="proof">
-            { drawn(&proof.drawing) }
+            <ProofBars drawing={proof.drawing.clone()}/>
             <details>
                 <summary>{ &proof.said }</summary>
                 <ol>
@@ -205,49 +204,5 @@ fn proof(proof: &Proof) -> Html {
                 </ol>
             </details>
         </div>
-    }
-}
-
-fn drawn(drawing: &Drawing) -> Html {
-    html! {
-        <div class="lanes-of-proof" tabindex="0" role="img" aria-label={drawing.words.clone()}>
-            for lane in &drawing.lanes {
-                <b>{ &lane.name }</b>
-                <div>
-                    for row in &lane.rows {
-                        <svg width={drawing.width_min.to_string()} height="46" aria-hidden="true">
-                            <line x2="100%" y1="32" y2="32"/>
-                            { for row.iter().map(bar) }
-                        </svg>
-                    }
-                </div>
-            }
-            <small>{ &drawing.axis }</small>
-        </div>
-    }
-}
-
-fn bar(bar: &JudgedOperation) -> Html {
-    let class = classes!(
-        format!("v{}", bar.hue),
-        bar.is_open.then_some("open"),
-        bar.writes.then_some("writes")
-    );
-    let percent = |at: f64| svg_number(at) + "%";
-    let (at, anchor, inset) = match bar.has_words_at_end {
-        true => (percent(bar.to), "end", "-6"),
-        false => (percent(bar.from), "start", "6"),
-    };
-    html! {
-        <g {class} text-anchor={anchor}>
-            <rect x={percent(bar.from)} y="22" width={percent(bar.to - bar.from)} height="20" rx="5"/>
-            <text x={at.clone()} y="16">{ &bar.words }</text>
-            if let Some(point) = bar.point {
-                <circle cx={percent(point)} cy="32" r="10"/>
-                <text class="number step" x={percent(point)} y="36" text-anchor="middle">{ bar.line }</text>
-            } else {
-                <text class="number" x={at} dx={inset} y="36">{ bar.line }</text>
-            }
-        </g>
     }
 }

@@ -2,8 +2,8 @@
 
 use std::time::Duration;
 
-use controls::links::sharing::CLASS_LINK;
-use controls::storage::files::file_name;
+use app_logic::links::sharing::CLASS_LINK;
+use app_logic::storage::files::file_name;
 use js_sys::{Math, Uint8Array};
 use questions::files::{Key, moodle, sheet};
 use questions::{

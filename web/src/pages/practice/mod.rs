@@ -4,8 +4,8 @@ mod class;
 
 use std::cell::RefCell;
 
-use controls::links::address::{self as links, Play, StorySource};
-use controls::links::sharing::Shareable;
+use app_logic::links::address::{self as links, Play, StorySource};
+use app_logic::links::sharing::Shareable;
 use questions::{
     DefinedTerm, Illustration, LessonChapter, PracticeProgress, Question, QuestionAddress,
     QuestionSeries, QuestionVersion, ROUND_QUESTIONS, Witness,

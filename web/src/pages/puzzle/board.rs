@@ -1,9 +1,9 @@
 //! A puzzle's board as SVG.
 
-use controls::puzzles::Pointed;
+use app_logic::puzzles::Pointed;
 use replication::explore::game::Move;
-use scene::board::{Piece, PuzzleBoard};
-use scene::picture::geometry::length;
+use scene::puzzle_board::{Piece, PuzzleBoard};
+use scene::shapes::geometry::length;
 use text::tr;
 use yew::prelude::*;
 

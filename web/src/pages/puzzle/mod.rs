@@ -6,9 +6,9 @@ mod note;
 use std::cell::RefCell;
 use std::rc::Rc;
 
-use controls::links::host::HostEvent;
-use controls::puzzles::levels::{self, Grade, LEVELS};
-use controls::puzzles::{Pointed, PuzzleSession};
+use app_logic::links::host::HostEvent;
+use app_logic::puzzles::levels::{self, Grade, LEVELS};
+use app_logic::puzzles::{Pointed, PuzzleSession};
 use gloo_timers::callback::Interval;
 use text::address::Fragment;
 use text::language::{sentences, tr_in};

@@ -2,12 +2,12 @@
 
 use std::rc::Rc;
 
-use controls::puzzles::levels::LEVELS;
-use controls::puzzles::rules::{rules, travel};
-use controls::puzzles::{Pointed, PuzzleSession};
+use app_logic::puzzles::levels::LEVELS;
+use app_logic::puzzles::rules::{rules, travel};
+use app_logic::puzzles::{Pointed, PuzzleSession};
 use replication::explore::game::Game;
 use replication::scenario::Scenario;
-use scene::board::PuzzleBoard;
+use scene::puzzle_board::PuzzleBoard;
 use text::language::{sentences, story_text};
 use text::tr;
 use yew::prelude::*;

@@ -3,9 +3,9 @@
 use std::cell::{Ref, RefCell};
 use std::rc::{Rc, Weak};
 
-use controls::edit::{CursorTarget, story};
-use controls::storage::drafts;
-use controls::writing::{
+use app_logic::edit::{CursorTarget, story};
+use app_logic::storage::drafts;
+use app_logic::writing::{
     self, NamedMoment, Problem, Suggestion, SuggestionSearch, Written, arrivals,
 };
 use gloo_timers::callback::Timeout;
@@ -211,9 +211,10 @@ impl Editing {
             state.problems.clear();
         }
         drop(state);
-        match is_long {
-            true => self.after(REST_MS, Self::read_in_two_tasks),
-            false => self.read(),
+        if is_long {
+            self.after(REST_MS, Self::read_in_two_tasks)
+        } else {
+            self.read()
         }
         self.redraw.emit(());
     }

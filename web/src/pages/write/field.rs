@@ -2,7 +2,7 @@
 //!
 //! Both have a `value` and a `selectionStart`, and send the event `input`.
 
-use controls::writing::{Problem, hints};
+use app_logic::writing::{Problem, hints};
 use gloo_events::EventListener;
 use js_sys::Reflect;
 use serde_json::Value as Json;
@@ -29,9 +29,12 @@ pub enum FieldKind {
 /// Loads the editor. Returns `None` until it is known whether that works.
 #[hook]
 pub fn use_field_kind() -> Option<FieldKind> {
-    let kind = use_state_eq(|| match is_one_file() {
-        true => Some(FieldKind::Plain),
-        false => works().then_some(FieldKind::Editor),
+    let kind = use_state_eq(|| {
+        if is_one_file() {
+            Some(FieldKind::Plain)
+        } else {
+            works().then_some(FieldKind::Editor)
+        }
     });
     let (is_known, found) = (kind.is_some(), kind.setter());
     use_effect_with((), move |()| {

@@ -9,8 +9,8 @@ mod texts;
 use std::rc::Rc;
 use std::sync::Arc;
 
-use controls::storage::drafts::{self, Own};
-use controls::writing::{self, EXAMPLE, EXTENSION};
+use app_logic::storage::drafts::{self, Own};
+use app_logic::writing::{self, EXAMPLE, EXTENSION};
 use replication::scenario::limits::FILE_BYTES;
 use replication::warning::{beyond_the_model, is_unsure};
 use text::address::Page;
@@ -32,7 +32,7 @@ use crate::components::widgets::text_file::{read_chosen, use_dropped_file};
 use crate::pages::heading;
 use crate::platform;
 use crate::platform::listeners::use_listener;
-use controls::store::{Overlay, PageState};
+use app_logic::store::{Overlay, PageState};
 use editing::{DrawnPart, Editing};
 use field::use_field_kind;
 
@@ -253,7 +253,7 @@ fn verdicts(picture: &AppContext) -> Html {
                 </button>
             })
         };
-        scene::first_breaks(run).filter_map(lamp).collect()
+        run_index::first_violations(run).filter_map(lamp).collect()
     });
     let unsure = picture.with(|run, _| {
         let mut unsure = beyond_the_model(run.scenario());

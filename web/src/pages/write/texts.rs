@@ -1,11 +1,11 @@
 //! Where the text comes from, and where it goes: drafts, links, files and the player.
 
-use controls::edit::{CursorTarget, story};
-use controls::judged::text_in;
-use controls::links::address::{Address, LinkedMoment, StorySource, open_saved};
-use controls::storage::drafts::{self, Own};
-use controls::storage::files::file_name;
-use controls::writing::{self, EXAMPLE, NamedMoment};
+use app_logic::edit::{CursorTarget, story};
+use app_logic::history_report::text_in;
+use app_logic::links::address::{Address, LinkedMoment, StorySource, open_saved};
+use app_logic::storage::drafts::{self, Own};
+use app_logic::storage::files::file_name;
+use app_logic::writing::{self, EXAMPLE, NamedMoment};
 use js_sys::Uint8Array;
 use playground::start_of;
 use text::address::{Fragment, Page};

@@ -17,12 +17,13 @@ use replication::primitives::ordered::{Ordered, sort_by_key};
 use replication::promise::Violation;
 use replication::run::Run;
 use replication::trace::Seq;
-use scene::messages::{FLIGHTS_MAX, looks_version};
-use scene::picture::geometry::Point;
+use scene::shapes::geometry::Point;
+use scene::stage::messages::{FLIGHTS_MAX, looks_version};
 use scene::{Flight, LossMark, SceneIndex, Soon, Stage};
 use web_sys::{HtmlCanvasElement, SvggElement};
 
 use crate::app::player::{NextPaint, Pace};
+
 pub use canvas::Viewport;
 use canvas::WorkerCanvas;
 use svg::{SvgGroup, SvgLayer};

@@ -5,8 +5,8 @@
 use std::borrow::Cow;
 
 use playback::paint_plan::svg_number;
-use scene::picture::geometry::Point;
-use scene::picture::glyphs;
+use scene::shapes::geometry::Point;
+use scene::shapes::glyphs;
 use scene::{Flight, Form, LossMark, Shape};
 use serde_json::Value;
 use wasm_bindgen::JsCast;

@@ -11,8 +11,8 @@ mod standalone;
 
 use std::cell::Cell;
 
-use controls::links::address::Theme;
-use controls::store::Comparison;
+use app_logic::links::address::Theme;
+use app_logic::store::Comparison;
 use playground::live::ChartDrawing;
 use playground::picture::{RoundSurround, loop_near};
 use replication::primitives::time::SimTime;

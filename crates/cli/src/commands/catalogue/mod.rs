@@ -7,9 +7,8 @@ use std::collections::BTreeSet;
 use std::ffi::OsStr;
 use std::path::Path;
 
-use scene::language::{
-    BYTES_MAX, Catalogue, CatalogueEntry, CatalogueFile, Plural, VERSION, catalogues_for, key,
-};
+use text::catalogue::{BYTES_MAX, Catalogue, CatalogueEntry, CatalogueFile, Plural, VERSION, key};
+use text::language::catalogues_for;
 use text::number::count;
 
 use crate::arguments::formats::CatalogueFormat;
@@ -38,9 +37,10 @@ pub fn catalogue(name: &OsStr, format: CatalogueFormat) -> Result<Outcome, Strin
         None => bytes_of(name, BYTES_MAX)?,
     };
     let in_file = |why: String| format!("{}: {why}", shown(name));
-    let (mut file, fuzzy) = match po::is_po(&bytes) {
-        true => po::read(&bytes).map_err(in_file)?,
-        false => (CatalogueFile::read(&bytes).map_err(in_file)?, 0),
+    let (mut file, fuzzy) = if po::is_po(&bytes) {
+        po::read(&bytes).map_err(in_file)?
+    } else {
+        (CatalogueFile::read(&bytes).map_err(in_file)?, 0)
     };
     let is_template = name == "en" && format == CatalogueFormat::Po;
     if is_template {

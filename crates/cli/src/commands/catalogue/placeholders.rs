@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use scene::language::{CatalogueEntry, Plural, key};
+use text::catalogue::{CatalogueEntry, Plural, key};
 
 /// A plural form for at most this many counts can say the count in words. French has one form for 0 and 1.
 const COUNTS_IN_WORDS_MAX: usize = 2;

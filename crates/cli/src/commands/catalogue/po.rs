@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::fmt::Write;
 use std::mem;
 
-use scene::language::{BYTES_MAX, CatalogueEntry, CatalogueFile, ENGLISH_PLURAL, VERSION};
+use text::catalogue::{BYTES_MAX, CatalogueEntry, CatalogueFile, ENGLISH_PLURAL, VERSION};
 use text::phrase::cut;
 
 use super::Compared;

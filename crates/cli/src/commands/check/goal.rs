@@ -2,9 +2,9 @@
 
 use std::sync::Arc;
 
+use narration::quantity::listed;
 use replication::fixes::{Attempt, AttemptOutcome, Locks, Refutation, Unsolved, solve_with_flaw};
 use replication::scenario::Scenario;
-use scene::quantity::listed;
 use serde_json::Value as Json;
 
 /// How many open settings a message names.
@@ -76,10 +76,11 @@ fn in_words(unsolved: &Unsolved) -> String {
         1..=NAMED_MAX => listed(open),
         many => format!("the {many} open settings"),
     };
-    match unsolved.is_complete {
-        true => format!("the goal has no solution: no change of {open} reaches it ({tried} tried)"),
-        false => format!(
+    if unsolved.is_complete {
+        format!("the goal has no solution: no change of {open} reaches it ({tried} tried)")
+    } else {
+        format!(
             "no solution was found in the first {tried} changes of {open}. Lock more settings, or give /goal/answer"
-        ),
+        )
     }
 }

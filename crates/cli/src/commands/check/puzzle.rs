@@ -2,7 +2,7 @@
 
 use replication::explore::game::{Game, Outlook};
 use replication::scenario::Scenario;
-use scene::board::finding;
+use scene::puzzle_board::finding;
 
 /// Its best score, or why it can't be done, as a sentence. Another one follows if its reasons say otherwise.
 ///

@@ -78,9 +78,10 @@ pub fn explore(arguments: &ExploreArguments, audience: Audience) -> Result<Outco
     );
     let is_stopped = stop_with_ctrl_c();
     let is_stopped = || is_stopped.load(Ordering::Relaxed);
-    let mut outcome = match arguments.results {
-        true => results::list(arguments, &scenario, audience, &is_stopped)?,
-        false => search(arguments, &scenario, audience, &is_stopped)?,
+    let mut outcome = if arguments.results {
+        results::list(arguments, &scenario, audience, &is_stopped)?
+    } else {
+        search(arguments, &scenario, audience, &is_stopped)?
     };
     if is_stopped() {
         outcome.exit = INTERRUPTED;

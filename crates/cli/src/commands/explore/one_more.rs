@@ -37,9 +37,10 @@ pub fn ask(
             Answer::Stopped(_) | Answer::Open => is_open = true,
         }
     }
-    let says = match is_open {
-        true => "One more read may still break it: there were too many states to try them all.",
-        false => "One more read by any client does not change that.",
+    let says = if is_open {
+        "One more read may still break it: there were too many states to try them all."
+    } else {
+        "One more read by any client does not change that."
     };
     (tried > 0).then(|| says.to_owned())
 }

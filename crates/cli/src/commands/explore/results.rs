@@ -109,9 +109,10 @@ fn text(outcomes: &OutcomeSearch, names: &Names) -> Text {
     {
         writeln!(text, "≠ means that the copies differ.");
     }
-    match outcomes.is_complete() {
-        true => text.styled(GOOD, "complete"),
-        false => text.styled(UNSURE, "not complete"),
+    if outcomes.is_complete() {
+        text.styled(GOOD, "complete")
+    } else {
+        text.styled(UNSURE, "not complete")
     }
     writeln!(text, ": {}", outcomes.sentence());
     text

@@ -2,10 +2,10 @@
 
 use std::sync::Arc;
 
+use narration::{FixRow, fix_rows};
 use replication::fixes::{Finding, FixSearch, RealSystem};
 use replication::promise::{Promise, State};
 use replication::scenario::Scenario;
-use scene::{FixRow, fix_rows};
 
 use super::{Lookahead, Outage, Pile, explained_trial, watching, write_row};
 use crate::output::progress::spinner;

@@ -7,6 +7,7 @@ mod outage;
 
 use std::sync::Arc;
 
+use narration::{FixRow, fix_rows};
 use replication::fixes::{
     self, Comparison, Finding, Fix, FixSearch, InSystem, RealSystem, Seeds, SiblingPile, Trial,
     price_changes,
@@ -14,7 +15,6 @@ use replication::fixes::{
 use replication::promise::{Promise, State};
 use replication::scenario::Scenario;
 use replication::warning::beyond_the_model;
-use scene::{FixRow, fix_rows};
 use serde::Serialize;
 use serde_json::{Value as Json, json};
 use text::number::grouped;
@@ -25,6 +25,7 @@ use crate::output::violation::Explainer;
 use crate::output::{BAD, FAINT, GOOD, TITLE, Text, UNSURE};
 use crate::run_to_the_end;
 use crate::runner::Runner;
+
 pub use advice::advise;
 use lookahead::Lookahead;
 use outage::Outage;
@@ -270,9 +271,10 @@ impl Fixes {
                 explained.push((promise.title(), first));
             }
             write!(text, "as it is: broken in {}", seeds.share(seeds.broken));
-            match (seeds.tried as usize) < fixes::SEEDS {
-                true => writeln!(text, "; the runs are too large to try more"),
-                false => writeln!(text),
+            if (seeds.tried as usize) < fixes::SEEDS {
+                writeln!(text, "; the runs are too large to try more")
+            } else {
+                writeln!(text)
             }
             if tried.is_empty() {
                 writeln!(

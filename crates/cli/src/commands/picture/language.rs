@@ -4,15 +4,17 @@ use std::fs::File;
 use std::io::Read;
 use std::path::Path;
 
+use narration::story_language;
 use replication::scenario::Scenario;
-use scene::language::{self, BYTES_MAX, Catalogue, ENGLISH};
+use text::catalogue::{BYTES_MAX, Catalogue};
+use text::language::ENGLISH;
 
 use crate::commands::catalogue::SHIPPED;
 use crate::shown;
 
 /// From now on, pictures are in the language that `--lang` asks for. Without it they are in the story's, if the command has that.
 pub fn choose(asked: Option<&Path>, story: &Scenario) -> Result<(), String> {
-    let tag = asked.map_or(language::of_story(story), Path::to_str);
+    let tag = asked.map_or(story_language::of_story(story), Path::to_str);
     let catalogue = match (tag.and_then(shipped), asked) {
         (Some((ENGLISH, _)), _) => return Ok(()),
         (Some((_, text)), _) => Catalogue::read(text.as_bytes())?,
@@ -22,13 +24,13 @@ pub fn choose(asked: Option<&Path>, story: &Scenario) -> Result<(), String> {
         (None, None) => return Ok(()),
     };
     text::language::speak(Box::leak(Box::new(catalogue)));
-    language::open(story);
+    story_language::open(story);
     Ok(())
 }
 
 /// The tag and the text of the built-in catalogue for a language.
 pub fn shipped(tag: &str) -> Option<(&'static str, &'static str)> {
-    let name = language::catalogues_for(tag).ok()?.pop()?;
+    let name = text::language::catalogues_for(tag).ok()?.pop()?;
     SHIPPED
         .into_iter()
         .find(|(each, _)| each.eq_ignore_ascii_case(name))

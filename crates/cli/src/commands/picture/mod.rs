@@ -6,7 +6,7 @@ mod moments;
 
 use std::path::{Path, PathBuf};
 
-use ::picture::{FrameTiming, Renderer};
+use renderer::{FrameTiming, Renderer};
 use scene::diagram::DiagramView;
 use scene::export::frames::{Frames, PictureStyle, Subject};
 use scene::export::shots::{STEPS_MAX, Shot};
@@ -40,12 +40,13 @@ pub fn picture(arguments: &PictureArguments) -> Result<Outcome, String> {
     let plan = moments.plan(&mut still, arguments)?;
     still.seek(plan.shots[0].at);
     let look = PictureStyle {
-        subject: match is_diagram {
-            true => Subject::Diagram(DiagramView {
+        subject: if is_diagram {
+            Subject::Diagram(DiagramView {
                 is_true_time: arguments.true_time,
                 ..still.diagram_view(plan.span)
-            }),
-            false => Subject::Stage,
+            })
+        } else {
+            Subject::Stage
         },
         size: arguments.size,
         has_words: !arguments.no_words,
@@ -56,8 +57,8 @@ pub fn picture(arguments: &PictureArguments) -> Result<Outcome, String> {
     check_size(arguments, frames.size())?;
 
     let theme = match theme {
-        None | Some(Theme::Light) => ::picture::Theme::Light,
-        Some(Theme::Dark) => ::picture::Theme::Dark,
+        None | Some(Theme::Light) => renderer::Theme::Light,
+        Some(Theme::Dark) => renderer::Theme::Dark,
     };
     let mut painter = Renderer::new(theme, arguments.scale());
     let painted = paint(&mut painter, &mut frames, &plan.shots, arguments)?;
@@ -86,12 +87,13 @@ fn check_size(arguments: &PictureArguments, (width, height): (u32, u32)) -> Resu
         PictureFormat::Svg | PictureFormat::Pdf => return Ok(()),
     };
     let [width, height] = [width, height].map(|it| (it as f32 * arguments.scale()).round() as u32);
-    match width.saturating_mul(height) <= most {
-        true => Ok(()),
-        false => Err(format!(
+    if width.saturating_mul(height) <= most {
+        Ok(())
+    } else {
+        Err(format!(
             "a {kind} of {width}x{height} pixels is not allowed: at most {} million. Choose a smaller --size or --scale",
             most / 1_000_000
-        )),
+        ))
     }
 }
 
@@ -125,9 +127,10 @@ fn paint(
         }
     };
     let each = (0..shots.len()).map(|index| {
-        let path = match arguments.steps {
-            true => numbered(path, index + 1),
-            false => path.to_owned(),
+        let path = if arguments.steps {
+            numbered(path, index + 1)
+        } else {
+            path.to_owned()
         };
         Ok((path, one(painter, &draw(index))?))
     });

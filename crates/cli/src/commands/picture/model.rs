@@ -2,8 +2,8 @@
 
 use std::path::Path;
 
-use controls::links::address::{self, LinkedMoment};
-use controls::store::{Intent, RunPicture};
+use app_logic::links::address::{self, LinkedMoment};
+use app_logic::store::{Intent, RunPicture};
 use playground::picture::{RoundSurround, key_moment};
 use replication::fixes::differs;
 use replication::promise::Promise;
@@ -59,9 +59,10 @@ impl Model {
         let key = stories::key_moment(&arguments.file)
             .or(source.still())
             .filter(|_| is_same_run);
-        let mut still = match is_changed {
-            true => retold(scenario, story)?,
-            false => Still::of(scenario, None),
+        let mut still = if is_changed {
+            retold(scenario, story)?
+        } else {
+            Still::of(scenario, None)
         };
         Ok(Model {
             moments: Moments::of(&mut still, story, key),

@@ -318,9 +318,10 @@ impl fmt::Display for ManySeeds {
             )?;
             match tally.first_broken_seed {
                 Some(seed) => {
-                    let several = match tally.violations > tally.checked {
-                        true => " (a test can find several violations)",
-                        false => "",
+                    let several = if tally.violations > tally.checked {
+                        " (a test can find several violations)"
+                    } else {
+                        ""
                     };
                     writeln!(
                         f,

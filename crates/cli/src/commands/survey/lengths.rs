@@ -109,11 +109,12 @@ impl<'de> Visitor<'de> for Field<'_> {
         } else {
             TEXT_BYTES
         };
-        match bytes <= most {
-            true => Ok(()),
-            false => Err(E::custom(format!(
+        if bytes <= most {
+            Ok(())
+        } else {
+            Err(E::custom(format!(
                 "{field}: {bytes} bytes are not allowed: at most {most}"
-            ))),
+            )))
         }
     }
 

@@ -110,9 +110,10 @@ impl Reached {
     /// The result, for the report.
     pub fn sentences(&self) -> Vec<String> {
         let wanted = plus_minus(self.wanted);
-        let mut sentences = vec![match self.too_wide.is_empty() {
-            true => format!("Each main figure above 0 is known to {wanted} of its value."),
-            false => format!("That is too few for {wanted}."),
+        let mut sentences = vec![if self.too_wide.is_empty() {
+            format!("Each main figure above 0 is known to {wanted} of its value.")
+        } else {
+            format!("That is too few for {wanted}.")
         }];
         if !self.never_happened.is_empty() {
             let figures = self.never_happened.join(", ");
@@ -145,7 +146,7 @@ fn plus_minus(share: f64) -> String {
 #[cfg(test)]
 mod tests {
     use replication::survey::Proportion;
-    use trials::Random;
+    use test_support::Random;
 
     use super::*;
 

@@ -82,9 +82,10 @@ fn closed(history: &History, lines: &[u32]) -> Option<Vec<Operation>> {
             && match (reader.action, writer.wrote()) {
                 (Action::Write(_), _) | (_, None) => false,
                 (Action::Read(_), _) if steps.take(contents[read].len() as u64 / 16) => {
-                    match history.unused.form.is_append(writer) {
-                        true => contents[read].contains(&contents[write]),
-                        false => contents[read].starts_with(&contents[write]),
+                    if history.unused.form.is_append(writer) {
+                        contents[read].contains(&contents[write])
+                    } else {
+                        contents[read].starts_with(&contents[write])
                     }
                 }
                 _ => true,

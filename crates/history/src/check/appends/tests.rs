@@ -1,4 +1,4 @@
-use trials::{Random, exceeds, try_all};
+use test_support::{Random, exceeds, try_all};
 
 use crate::tests::orders::precedes;
 use crate::{Action, Budget, Consistency, History, Operation, Scalar, Verdict, judge, read};

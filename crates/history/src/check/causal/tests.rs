@@ -1,6 +1,6 @@
 use std::assert_matches;
 
-use trials::{Random, exceeds, try_all};
+use test_support::{Random, exceeds, try_all};
 
 use crate::check::causal;
 use crate::check::causal::Model;
@@ -72,9 +72,10 @@ fn replicated(random: &mut Random, sort: Sort, converges: bool) -> History {
         } else {
             of_key.clone().next_back()
         };
-        let action = match random.percent(45) {
-            true => Action::Write(ValueId(place as u32 + 1)),
-            false => Action::Read(ValueId(winner.map_or(0, |write| *write as u32 + 1))),
+        let action = if random.percent(45) {
+            Action::Write(ValueId(place as u32 + 1))
+        } else {
+            Action::Read(ValueId(winner.map_or(0, |write| *write as u32 + 1)))
         };
         own.extend(matches!(action, Action::Write(_)).then_some(place));
         let begins = 2 * place as u32;

@@ -195,9 +195,10 @@ impl<'a> Descent<'a> {
             Action::NoSwap(not) => not != value,
             Action::Write(_) => false,
         };
-        match changes_nothing {
-            true => self.put(place),
-            false => self.pending.push(place),
+        if changes_nothing {
+            self.put(place)
+        } else {
+            self.pending.push(place)
         }
     }
 

@@ -19,9 +19,12 @@ const MOST: usize = 512;
 pub(super) fn proof(operations: &[Operation], order: &[usize], initial: ValueId) -> Option<Proof> {
     let mut steps = Steps::new(evidence::STEPS);
     let most = order.len().min(MOST);
-    let mut fits_nothing = |some: &[Operation], count: usize| match count == order.len() {
-        true => matches!(find(some, initial, &mut steps), Found::No(_)),
-        false => fits_nothing(some, &mut steps),
+    let mut fits_nothing = |some: &[Operation], count: usize| {
+        if count == order.len() {
+            matches!(find(some, initial, &mut steps), Found::No(_))
+        } else {
+            fits_nothing(some, &mut steps)
+        }
     };
     let (mut few, mut count) = (0, FIRST.min(most));
     while !fits_nothing(&last(operations, order, count), count) {
@@ -32,9 +35,10 @@ pub(super) fn proof(operations: &[Operation], order: &[usize], initial: ValueId)
     }
     while count - few > 1 {
         let middle = usize::midpoint(few, count);
-        match fits_nothing(&last(operations, order, middle), middle) {
-            true => count = middle,
-            false => few = middle,
+        if fits_nothing(&last(operations, order, middle), middle) {
+            count = middle
+        } else {
+            few = middle
         }
     }
     let some = last(operations, order, count);
@@ -64,9 +68,10 @@ pub(super) fn proof(operations: &[Operation], order: &[usize], initial: ValueId)
 fn last(operations: &[Operation], order: &[usize], count: usize) -> Vec<Operation> {
     let returns = order[..count].iter();
     let since = returns.filter_map(|place| operations[*place].ends).min();
-    let since = match count == order.len() {
-        true => 0,
-        false => since.unwrap_or(u32::MAX),
+    let since = if count == order.len() {
+        0
+    } else {
+        since.unwrap_or(u32::MAX)
     };
     let mut is_in = vec![false; operations.len()];
     order.iter().for_each(|place| is_in[*place] = true);

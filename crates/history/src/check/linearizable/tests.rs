@@ -1,8 +1,8 @@
 use stateright::semantics::{ConsistencyTester, LinearizabilityTester, SequentialSpec};
+use test_support::{exceeds, try_all};
 use todc_utils::linearizability::WGLChecker;
 use todc_utils::linearizability::history::{Action as Event, History as Events};
 use todc_utils::specifications::Specification;
-use trials::{exceeds, try_all};
 
 use crate::check::linearizable;
 use crate::check::linearizable::timeline::{Timeline, Turns};
@@ -187,7 +187,7 @@ fn the_descent_finds_nearly_every_order_and_the_frontier_denies_none() {
         }
     });
     assert!(
-        exceeds(found, 300) && exceeds(denied, 300) && trials::is_rare(missed, found - 1, 20),
+        exceeds(found, 300) && exceeds(denied, 300) && test_support::is_rare(missed, found - 1, 20),
         "{found} {missed} {denied}"
     );
 }
@@ -266,9 +266,10 @@ fn it_agrees_with_the_checker_of_wing_gong_and_lowe() {
             let operation = history.operations[*place];
             events.push((
                 *place,
-                match is_return {
-                    true => Event::Response(operation),
-                    false => Event::Call(operation),
+                if *is_return {
+                    Event::Response(operation)
+                } else {
+                    Event::Call(operation)
                 },
             ));
         }
@@ -326,11 +327,12 @@ fn it_agrees_with_the_tester_of_a_model_checker() {
         }
         let mut tester = LinearizabilityTester::new(Reference(ValueId(0)));
         for (place, is_return) in &timeline.events {
-            match is_return {
-                true => tester.on_return(*place, true).unwrap(),
-                false => tester
+            if *is_return {
+                tester.on_return(*place, true).unwrap()
+            } else {
+                tester
                     .on_invoke(*place, history.operations[*place])
-                    .unwrap(),
+                    .unwrap()
             };
         }
         let theirs = tester.is_consistent();

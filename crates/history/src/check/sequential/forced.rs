@@ -227,9 +227,10 @@ impl Following {
                 let seen = self.sources[reader];
                 if let Some(Source::Of(seen)) = seen {
                     is_in[seen] = true;
-                    let why = match reader == from {
-                        true => (seen, to, *round),
-                        false => (from, reader, *round),
+                    let why = if reader == from {
+                        (seen, to, *round)
+                    } else {
+                        (from, reader, *round)
                     };
                     if !shown.contains(&why) {
                         shown.push(why);

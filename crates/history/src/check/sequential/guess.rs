@@ -110,7 +110,7 @@ fn sorted(
 
 #[cfg(test)]
 mod tests {
-    use trials::{exceeds, try_all};
+    use test_support::{exceeds, try_all};
 
     use super::*;
     use crate::tests::definitions::{Sort, is_sequential, random_history};

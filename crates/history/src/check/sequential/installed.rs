@@ -34,9 +34,12 @@ fn find(history: &History, operations: &[Operation], steps: &mut Steps) -> Optio
     }
     let graph = &following.graph;
     let ranks = ranks(history, graph);
-    let newest = graph.running(|one, other| match ranks[other] > ranks[one] {
-        true => other,
-        false => one,
+    let newest = graph.running(|one, other| {
+        if ranks[other] > ranks[one] {
+            other
+        } else {
+            one
+        }
     });
     let pairs = following.pairs();
     let pasts = graph.pasts(&pairs, steps)?;

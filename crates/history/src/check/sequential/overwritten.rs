@@ -29,9 +29,10 @@ pub(crate) fn never_written(
         let seen = one
             .saw()
             .filter(|seen| written.binary_search(&(one.key, *seen)).is_err())?;
-        match seen == initial[one.key.0 as usize] {
-            true => Some(vec![**own_writes.get(&(one.session, one.key))?, *one]),
-            false => Some(vec![*one]),
+        if seen == initial[one.key.0 as usize] {
+            Some(vec![**own_writes.get(&(one.session, one.key))?, *one])
+        } else {
+            Some(vec![*one])
         }
     })
 }
@@ -97,7 +98,7 @@ fn way(graph: &Graph, seen: &[(usize, usize)], from: usize, to: usize) -> Vec<us
 
 #[cfg(test)]
 mod tests {
-    use trials::{exceeds, try_all};
+    use test_support::{exceeds, try_all};
 
     use super::*;
     use crate::tests::definitions::{Sort, is_causal, random_history};

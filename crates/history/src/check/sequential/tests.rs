@@ -1,4 +1,4 @@
-use trials::{exceeds, try_all};
+use test_support::{exceeds, try_all};
 
 use crate::check::sequential;
 use crate::tests::definitions::{Agreement, Sort, Store, is_sequential, random_history, stored};
@@ -37,7 +37,7 @@ fn a_walk_finds_nearly_every_order_and_no_wrong_one() {
         }
     });
     assert!(
-        exceeds(found, 2_000) && trials::is_rare(missed, found - 1, 50),
+        exceeds(found, 2_000) && test_support::is_rare(missed, found - 1, 50),
         "{found} {missed}"
     );
 }

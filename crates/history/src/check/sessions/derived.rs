@@ -260,19 +260,21 @@ impl<'a> Versions<'a> {
     }
 
     fn mentioned(&self, mention: &Mention) -> Vec<Version> {
-        match mention.wrote {
-            true => vec![Version::Of(mention.place)],
-            false => (self.sources(mention.place, mention.value))
+        if mention.wrote {
+            vec![Version::Of(mention.place)]
+        } else {
+            (self.sources(mention.place, mention.value))
                 .take(COMPARED_MAX + 1)
-                .collect(),
+                .collect()
         }
     }
 
     /// The latest version that may be mentioned.
     fn likeliest(&self, mention: &Mention) -> Option<Version> {
-        match mention.wrote {
-            true => Some(Version::Of(mention.place)),
-            false => self.sources(mention.place, mention.value).next_back(),
+        if mention.wrote {
+            Some(Version::Of(mention.place))
+        } else {
+            self.sources(mention.place, mention.value).next_back()
         }
     }
 
@@ -286,9 +288,10 @@ impl<'a> Versions<'a> {
 
     /// The version that is mentioned, if there is only one candidate.
     fn only(&self, mention: &Mention) -> Option<Version> {
-        match mention.wrote {
-            true => Some(Version::Of(mention.place)),
-            false => self.source(mention.place, mention.value),
+        if mention.wrote {
+            Some(Version::Of(mention.place))
+        } else {
+            self.source(mention.place, mention.value)
         }
     }
 

@@ -267,9 +267,10 @@ fn fewest(
         kept = operations.to_vec();
     }
     // Of a long proof, it tries to leave out many operations at a time. That costs little more than to judge them.
-    let mut chunk = match kept.len() > TRIED_MAX {
-        true => kept.len().div_ceil(2),
-        false => 1,
+    let mut chunk = if kept.len() > TRIED_MAX {
+        kept.len().div_ceil(2)
+    } else {
+        1
     };
     let mut work = kept.len() * 2 + WORK_MAX;
     while chunk > 0 {

@@ -1,4 +1,4 @@
-use trials::{exceeds, try_all};
+use test_support::{exceeds, try_all};
 
 use super::*;
 use crate::check::linearizable;
@@ -161,9 +161,12 @@ fn two_reads_test_monotonic_reads_unless_both_return_nothing() {
 
 /// Whether a session did two things to one key that the guarantee is about.
 fn is_asked(history: &History, guarantee: Guarantee) -> bool {
-    let did = |operation: &Operation, wrote: bool| match wrote {
-        true => operation.wrote().is_some(),
-        false => operation.saw().is_some(),
+    let did = |operation: &Operation, wrote: bool| {
+        if wrote {
+            operation.wrote().is_some()
+        } else {
+            operation.saw().is_some()
+        }
     };
     history.operations.iter().enumerate().any(|(place, then)| {
         let is_within = did(then, true) && did(then, false) && then.ends.is_some();
@@ -209,12 +212,13 @@ fn untested_is_what_no_session_did() {
 /// Tries all orders of each key's versions that respect what is certain. Says whether one of them keeps the
 /// guarantee, or, with `every`, whether all do.
 fn is_kept(history: &History, guarantee: Guarantee, every: bool) -> bool {
-    orders(history, guarantee)
-        .iter()
-        .all(|(kept, broken)| match every {
-            true => *broken == 0 && *kept > 0,
-            false => *kept > 0,
-        })
+    orders(history, guarantee).iter().all(|(kept, broken)| {
+        if every {
+            *broken == 0 && *kept > 0
+        } else {
+            *kept > 0
+        }
+    })
 }
 
 fn has_orders(history: &History) -> bool {

@@ -1,4 +1,4 @@
-use trials::{Random, exceeds, try_all};
+use test_support::{Random, exceeds, try_all};
 
 use super::*;
 use crate::tests::definitions::{

@@ -1,4 +1,4 @@
-use trials::{exceeds, try_all};
+use test_support::{exceeds, try_all};
 
 use crate::check::{causal, sequential};
 use crate::proof::minimize;

@@ -60,9 +60,10 @@ pub(super) fn count(text: &str, separator: char) -> Result<(), ParseError> {
 /// A cell without blanks, quotes and the marks of Markdown around it.
 fn bare(cell: &str) -> &str {
     let is_plain = |byte: Option<&u8>| byte.is_some_and(u8::is_ascii_alphanumeric);
-    match is_plain(cell.as_bytes().first()) && is_plain(cell.as_bytes().last()) {
-        true => cell,
-        false => cell.trim_matches(|it| matches!(it, '"' | '*' | '`') || is_blank(it)),
+    if is_plain(cell.as_bytes().first()) && is_plain(cell.as_bytes().last()) {
+        cell
+    } else {
+        cell.trim_matches(|it| matches!(it, '"' | '*' | '`') || is_blank(it))
     }
 }
 

@@ -88,9 +88,12 @@ pub fn empty_write(rows: &[(usize, Vec<Cell>)], columns: &[Option<&str>]) -> Opt
 pub fn missing_value(rows: &[(usize, Vec<Cell>)], columns: &[Option<&str>]) -> Option<String> {
     let is_value = |column: &Option<&str>| column.is_some_and(|name| VALUES.contains(&name));
     let is_word = |text: &str| MISSING.iter().any(|one| text.eq_ignore_ascii_case(one));
-    let is_it = |cell: &Cell| match cell.is_quoted {
-        true => cell.text.is_empty(),
-        false => is_word(&cell.text),
+    let is_it = |cell: &Cell| {
+        if cell.is_quoted {
+            cell.text.is_empty()
+        } else {
+            is_word(&cell.text)
+        }
     };
     let (line, word) = rows.iter().find_map(|(line, cells)| {
         let mut values = cells.iter().zip(columns);

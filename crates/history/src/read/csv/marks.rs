@@ -63,12 +63,13 @@ pub fn guessed<'a>(
     let number = plain(time, mark)?;
     let matters = || order(MARKS[0], times.clone()) != order(MARKS[1], times.clone());
     (sure_mark(times.clone()).is_none() && matters()).then(|| {
-        let (name, what) = match time.contains(mark) {
-            true => (
+        let (name, what) = if time.contains(mark) {
+            (
                 "decimals",
                 "thousands, save the table without marks for them",
-            ),
-            false => ("thousands", "decimals, write them after a point"),
+            )
+        } else {
+            ("thousands", "decimals, write them after a point")
         };
         format!(
             "The time {time} in line {line} is read with {name}, as {number}. If it has {what}."

@@ -180,10 +180,11 @@ pub fn table(
         })
     };
     let mark = marks::decimal_mark(separator, cells(&TIMES)).map_err(|(line, time)| {
-        let (name, mark) = match time.contains(',') {
-            true => ("comma", ','),
-            false => ("point", '.'),
-        };
+        let (name, mark) = if time.contains(',') {
+("comma", ',')
+} else {
+("point", '.')
+};
         let allowed = format!("all times with a point before the decimals, and nothing after the thousands. Here the {name} may be either. If decimals follow it, give whole numbers some too: 13{mark}0");
         error_at(line, "a time", quoted(time), &allowed)
     })?;

@@ -132,9 +132,12 @@ impl<'a> Source<'a> {
 
     /// Gives `take` each event of a client.
     fn of_clients(&self, take: &mut Take<'a, '_>) -> Result<(), ParseError> {
-        let take: &mut Take<'a, '_> = &mut |event, whole| match is_of_client(event)? {
-            true => take(event, whole),
-            false => Ok(()),
+        let take: &mut Take<'a, '_> = &mut |event, whole| {
+            if is_of_client(event)? {
+                take(event, whole)
+            } else {
+                Ok(())
+            }
         };
         match self.form {
             JepsenFormat::Maps(notation) => events::of_maps(self.text, notation, take),
@@ -164,9 +167,10 @@ impl<'a> Source<'a> {
             census.session(line, event.process)?;
             let parts = workload::parts(event, notation, keyed.is_so(), &mut |part| {
                 census.operation(line)?;
-                match kind == "ok" || part.key != ["", ""] {
-                    true => census.key(line, &part.key),
-                    false => Ok(()),
+                if kind == "ok" || part.key != ["", ""] {
+                    census.key(line, &part.key)
+                } else {
+                    Ok(())
                 }
             });
             match parts {

@@ -257,9 +257,10 @@ impl<'a> Row<'a> {
     fn bar_end(&mut self) -> Result<Option<usize>, ParseError> {
         self.take(grammar::line);
         let ends = self.edge();
-        match ends.is_some() || self.take(peek((grammar::gap, grammar::end))).is_some() {
-            true => Ok(ends),
-            false => Err(self.error("a | at the end of the bar")),
+        if ends.is_some() || self.take(peek((grammar::gap, grammar::end))).is_some() {
+            Ok(ends)
+        } else {
+            Err(self.error("a | at the end of the bar"))
         }
     }
 

@@ -1,4 +1,4 @@
-use trials::try_all;
+use test_support::try_all;
 
 use crate::tests::definitions::{Sort, random_history};
 use crate::{Action, Budget, Consistency, History, Operation, judge, lines, picture, read};
@@ -167,13 +167,14 @@ fn written(history: &History, has_times: bool) -> String {
             Action::NoSwap(from) => format!("cas(k{key},{},0)->no", from.0),
         } + if one.ends.is_some() { "" } else { "?" };
         let width = 30 * one.ends.map_or(1, |ends| ends - one.begins) as usize - 1;
-        match has_times {
-            true => format!(
+        if has_times {
+            format!(
                 "P{}:{}|{call:-^width$}|\n",
                 one.session.0,
                 " ".repeat(30 * one.begins as usize)
-            ),
-            false => format!("P{}: {call}\n", one.session.0),
+            )
+        } else {
+            format!("P{}: {call}\n", one.session.0)
         }
     };
     String::from_iter(

@@ -27,9 +27,10 @@ fn files(count: usize, of: fn(usize) -> (usize, usize)) -> impl Iterator<Item = 
             line.replace('S', &session.to_string())
                 .replace('K', &key.to_string())
         };
-        let lines = match of(count) == of(0) {
-            true => line(of(0)).repeat(count),
-            false => (0..count).map(of).map(line).collect(),
+        let lines = if of(count) == of(0) {
+            line(of(0)).repeat(count)
+        } else {
+            (0..count).map(of).map(line).collect()
         };
         [first, &lines].concat()
     })
@@ -46,7 +47,7 @@ fn each_format_is_counted_before_it_is_read() {
         ),
         (files(KEYS_MAX + 1, |place| (0, place)), "10,001 keys"),
     ] {
-        for file in trials::sweep(files) {
+        for file in test_support::sweep(files) {
             let error = error_of(&file);
             assert!(error.contains(said), "{}: {error}", &file[..80]);
         }

@@ -1,6 +1,6 @@
 use std::assert_matches;
 
-use trials::{exceeds, try_all};
+use test_support::{exceeds, try_all};
 
 use super::*;
 use crate::{Budget, Verdict, judge};
@@ -343,7 +343,12 @@ fn a_table_is_read_by_its_header() {
         .chain(table.encode_utf16().flat_map(u16::to_le_bytes))
         .collect();
     assert_eq!(read(&wide).unwrap().operations.len(), 3);
-    assert_eq!(read(&wide[2..]).unwrap().operations.len(), 3);
+    assert!(
+        read(&wide[2..])
+            .unwrap_err()
+            .to_string()
+            .ends_with("Save the file as UTF-8")
+    );
     assert_eq!(
         error_of("client,op,key,value,start\n1,w,x,0,1"),
         "line 1: the column return is missing. The header has only client, op, key, value, start"
@@ -667,9 +672,12 @@ fn a_table_has_its_times_as_its_country_writes_them() {
 #[test]
 fn a_comma_in_a_time_is_read_only_if_its_meaning_is_sure() {
     let table = |times: [&str; 6]| {
-        let [a, b, c, d, e, f] = times.map(|time| match time.contains(',') {
-            true => format!("\"{time}\""),
-            false => time.to_owned(),
+        let [a, b, c, d, e, f] = times.map(|time| {
+            if time.contains(',') {
+                format!("\"{time}\"")
+            } else {
+                time.to_owned()
+            }
         });
         format!(
             "session,op,key,value,invoke,return\nA,write,x,1,{a},{b}\nB,write,x,2,{c},{d}\nC,read,x,1,{e},{f}"
@@ -878,16 +886,6 @@ fn comments_may_be_anywhere() {
         doubts[0].starts_with("Line 2 begins with #, so it does not count"),
         "{doubts:?}"
     );
-}
-
-#[test]
-fn a_file_may_be_in_utf_32() {
-    for number in [u32::to_le_bytes, u32::to_be_bytes] {
-        let marked = format!("\u{feff}{WRITE}");
-        let bytes: Vec<u8> = marked.chars().map(u32::from).flat_map(number).collect();
-        assert_eq!(read(&bytes).unwrap().operations.len(), 1);
-        assert_eq!(read(&bytes[4..]).unwrap().operations.len(), 1);
-    }
 }
 
 #[test]

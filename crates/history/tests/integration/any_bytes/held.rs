@@ -1,4 +1,4 @@
-//! What must be true of every history, whatever bytes its file has. The fuzzer in `crates/fuzz` uses this, too.
+//! What must be true of every history, whatever bytes its file has. The fuzzer in `crates/dev/fuzz` uses this, too.
 
 use history::{Budget, History, Verdict};
 

@@ -2,7 +2,7 @@
 
 mod held;
 
-use trials::try_all;
+use test_support::try_all;
 
 const FILES: [&str; 11] = [
     include_str!("../../../../../histories/two-orders.txt"),

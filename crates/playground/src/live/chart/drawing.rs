@@ -1,11 +1,12 @@
 //! A chart as shapes, with its settings and its method, so that it can stand alone on a slide.
 
+use narration::quantity::wait_words;
 use replication::promise::Promise;
+use run_index::READ_PROMISES;
 use scene::export::wrap::wrap;
-use scene::picture::geometry::{Point, Rect, path};
-use scene::picture::label::{Label, TextAnchor};
-use scene::quantity::wait_words;
-use scene::{Face, Form, PICTURED, Shape, Tone};
+use scene::shapes::geometry::{Point, Rect, path};
+use scene::shapes::label::{Label, TextAnchor};
+use scene::{Face, Form, Shape, Tone};
 use text::language::sentences;
 use text::tr;
 
@@ -67,15 +68,17 @@ impl RateChart {
             },
         };
         let (own, title) = (&self.points[self.here], title(measure));
-        let varied: &[Parameter] = match self.is_grid() {
-            true => &[Parameter::Write, Parameter::Read],
-            false => &[Parameter::Lag],
+        let varied: &[Parameter] = if self.is_grid() {
+            &[Parameter::Write, Parameter::Read]
+        } else {
+            &[Parameter::Lag]
         };
         painter.write(&own.settings_without(varied), Face::Plain, Tone::Muted);
         painter.write(title, Face::Title, Tone::Ink);
-        let areas = match self.is_grid() {
-            true => painter.grid(),
-            false => painter.bars(),
+        let areas = if self.is_grid() {
+            painter.grid()
+        } else {
+            painter.bars()
         };
         painter.write(&painter.method(), Face::Plain, Tone::Muted);
         let points = areas.into_iter().enumerate();
@@ -91,7 +94,7 @@ impl RateChart {
 fn title(measure: Measure) -> &'static str {
     match measure {
         Measure::Stale => tr!("Reads that miss a saved write"),
-        Measure::Lane(lane) => match PICTURED[lane] {
+        Measure::Lane(lane) => match READ_PROMISES[lane] {
             Promise::ReadYourWrites => tr!("Alice’s reads that miss her own write"),
             Promise::MonotonicReads => tr!("Reads that go back in time"),
             _ => tr!("Reads that show an answer before its question"),
@@ -258,9 +261,10 @@ impl Painter<'_> {
     }
 
     fn sign(&self, index: usize) -> String {
-        match self.is_guaranteed(index) {
-            true => "✓".to_owned(),
-            false => self.rate(index),
+        if self.is_guaranteed(index) {
+            "✓".to_owned()
+        } else {
+            self.rate(index)
         }
     }
 
@@ -271,9 +275,10 @@ impl Painter<'_> {
 
     fn in_words(&self, index: usize) -> String {
         let Setup { w, r, lag_ms, .. } = self.chart.points[index].setup;
-        let position = match self.chart.is_grid() {
-            true => format!("W {w}, R {r}"),
-            false => tr!("Lag {value} ms", value = lag_ms),
+        let position = if self.chart.is_grid() {
+            format!("W {w}, R {r}")
+        } else {
+            tr!("Lag {value} ms", value = lag_ms)
         };
         let mut percent = self.rate(index);
         if self.is_guaranteed(index) {

@@ -4,11 +4,12 @@
 
 mod drawing;
 
-use scene::PICTURED;
+use run_index::READ_PROMISES;
 use text::tr;
 
 use super::{LiveRates, SEEDS};
 use crate::{Batch, Mode, Parameter, Playground, RateCache, Setup, Share};
+
 pub use drawing::ChartDrawing;
 
 /// The lags of the columns, in milliseconds. The visitor's own takes the place of the nearest one.
@@ -42,7 +43,7 @@ impl Measure {
     pub fn name(self) -> &'static str {
         match self {
             Measure::Stale => tr!("Stale reads"),
-            Measure::Lane(lane) => tr(PICTURED[lane].title()),
+            Measure::Lane(lane) => tr(READ_PROMISES[lane].title()),
         }
     }
 

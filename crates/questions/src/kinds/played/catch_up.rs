@@ -87,13 +87,14 @@ fn follower(shared: &mut Dice, dice: &mut Dice) -> Option<Solved> {
     steps.push(TaleStep::Restart { copy });
     let tale = Tale::new(&LEADER_AND_FOLLOWERS[..3], TaleRule::Async, steps);
     let ([had, _, gets], name) = (changes(&tale, copy)?, tale.shown_name(copy));
-    let position = match is_empty {
-        true => tr!("{name} has lost its data, so it is at position 0."),
-        false => tr!(
+    let position = if is_empty {
+        tr!("{name} has lost its data, so it is at position 0.")
+    } else {
+        tr!(
             "{name} still has {products} on its disk, so it is at position {position}.",
             products = some(&had),
             position = had.len()
-        ),
+        )
     };
     Some(Solved {
         given: sentences(&[

@@ -171,9 +171,10 @@ fn fate(_: &mut Dice, dice: &mut Dice) -> Option<Solved> {
     let run = TaleRun::of(&tale)?;
     let (is_done, holders) = (run.acknowledged(0).is_some(), run.holders(item));
     let machines = spread(&tale, tale.steps.len());
-    let heard = match is_done {
-        true => tr!("The order reaches {machines}, so Alice hears “done”."),
-        false => tr!("The order reaches only {machines}, so Alice never hears “done”."),
+    let heard = if is_done {
+        tr!("The order reaches {machines}, so Alice hears “done”.")
+    } else {
+        tr!("The order reaches only {machines}, so Alice never hears “done”.")
     };
     let left = match &holders[..] {
         [] => tr!("Every machine that has it breaks.").to_owned(),

@@ -277,12 +277,13 @@ fn partition(dice: &mut Dice, has_votes: bool) -> Option<Solved> {
         )
     });
     let both = (heard == [true; 2]).then(|| tr!("That is a split brain.").to_owned());
-    let (lease, lesson) = match has_lease {
-        true => (
+    let (lease, lesson) = if has_lease {
+        (
             tr!("A leader needs a lease from a majority, and the split lasts long."),
             Paragraph::StopTheOldLeader,
-        ),
-        false => (tr!("There are no leases."), Paragraph::SilentButAlive),
+        )
+    } else {
+        (tr!("There are no leases."), Paragraph::SilentButAlive)
     };
     let marks = tale
         .writes()

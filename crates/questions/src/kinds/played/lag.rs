@@ -116,11 +116,10 @@ fn solved(tale: Tale, reads: &[LateRead], answer: String, lesson: Paragraph) -> 
              newest,
          }| {
             let (step, copy) = (step + 1, tale.shown_name(*copy));
-            match value == newest {
-                true => tr!("In step {step}, {copy} has the newest value, {value}."),
-                false => {
-                    tr!("In step {step}, {copy} still has {value}, not {newest}: a stale read.")
-                }
+            if value == newest {
+                tr!("In step {step}, {copy} has the newest value, {value}.")
+            } else {
+                tr!("In step {step}, {copy} still has {value}, not {newest}: a stale read.")
             }
         },
     );

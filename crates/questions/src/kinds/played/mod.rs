@@ -154,9 +154,12 @@ impl QuestionForm {
             let before = dice.clone();
             Some((in_english(|| draw(dice))?, before))
         });
-        let shown = |(english, mut dice): (Solved, Dice)| match is_translating() {
-            true => draw(&mut dice).expect("the same dice give the same story"),
-            false => english,
+        let shown = |(english, mut dice): (Solved, Dice)| {
+            if is_translating() {
+                draw(&mut dice).expect("the same dice give the same story")
+            } else {
+                english
+            }
         };
         if let Some(choices) = self.choices {
             let choices = || choices(&mut Dice::new(shared, ""));
@@ -181,9 +184,10 @@ impl QuestionForm {
 
 /// One of the [`GOODS`] or a number, as it is shown.
 fn shown_item(written: &str) -> &str {
-    match GOODS.contains(&written) {
-        true => tr_in("product in a shop, one short word", written),
-        false => written,
+    if GOODS.contains(&written) {
+        tr_in("product in a shop, one short word", written)
+    } else {
+        written
     }
 }
 

@@ -157,9 +157,10 @@ impl Tale {
 
     /// The name of a copy, as it is shown. L, F1 and so on are the same in every language.
     pub fn shown_name(&self, copy: usize) -> &'static str {
-        match self.rule.has_one_leader() {
-            true => self.copies[copy],
-            false => shown_name(self.copies[copy]),
+        if self.rule.has_one_leader() {
+            self.copies[copy]
+        } else {
+            shown_name(self.copies[copy])
         }
     }
 

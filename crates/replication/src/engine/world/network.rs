@@ -293,9 +293,10 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
             return Draw::default();
         }
         let address = DrawAddress::message(message, from, to, topic);
-        match is_leg(message) {
-            true => self.world.rng.draw_once(address),
-            false => self.world.rng.draw(address),
+        if is_leg(message) {
+            self.world.rng.draw_once(address)
+        } else {
+            self.world.rng.draw(address)
         }
     }
 

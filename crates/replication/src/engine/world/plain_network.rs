@@ -58,9 +58,10 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
         }
         let address = DrawAddress::message(message, from, to, topic);
         let delay = || delay(&world.settings.network, message);
-        Some(match world.records < OPENING_RECORDS {
-            true => lookahead.across_seeds_us(&mut world.rng, address, delay),
-            false => lookahead.along_stream_us(&mut world.rng, address, delay()),
+        Some(if world.records < OPENING_RECORDS {
+            lookahead.across_seeds_us(&mut world.rng, address, delay)
+        } else {
+            lookahead.along_stream_us(&mut world.rng, address, delay())
         })
     }
 }

@@ -14,7 +14,7 @@ use crate::scenario::Scenario;
 /// The shipped levels, by name.
 fn levels() -> Vec<(String, Scenario)> {
     let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/../../puzzles");
-    let levels = trials::files(folder).into_iter().map(|path| {
+    let levels = test_support::files(folder).into_iter().map(|path| {
         let name = path.file_stem().unwrap().to_str().unwrap().to_owned();
         let level = Scenario::from_bytes(&std::fs::read(path).unwrap());
         (name.clone(), level.expect(&name))
@@ -96,7 +96,7 @@ fn in_random_games_the_run_shows_what_the_search_has() {
     for (name, level) in levels() {
         let mut game = Game::new(&level).unwrap();
         for seed in 0..40 {
-            let mut random = trials::Random::of(seed);
+            let mut random = test_support::Random::of(seed);
             game.go_back_to(0);
             loop {
                 let position = game.position();

@@ -63,9 +63,10 @@ fn question(number: u64) -> (Scenario, SearchTarget, Bounds) {
         3 => json!([{ "name": "West" }, { "name": "East" }, { "name": "South" }]),
         _ => json!([{ "name": "West", "nodes": 2 }, { "name": "East" }]),
     };
-    let regions = match protocol["kind"] == "multi_leader" {
-        true => json!([{ "name": "West" }, { "name": "East" }]),
-        false => regions,
+    let regions = if protocol["kind"] == "multi_leader" {
+        json!([{ "name": "West" }, { "name": "East" }])
+    } else {
+        regions
     };
     let steps = dice.one_of(&[
         json!([{ "write": { "x": 1 } }]),
@@ -108,7 +109,7 @@ fn question(number: u64) -> (Scenario, SearchTarget, Bounds) {
 #[test]
 fn every_run_that_is_found_is_confirmed() {
     let (mut found, mut wrong) = (0, Vec::new());
-    for number in trials::sweep(0..300).chain(HURRIED) {
+    for number in test_support::sweep(0..300).chain(HURRIED) {
         let (scenario, sought, bounds) = question(number);
         let mut search = Search::new(&scenario, sought, bounds).unwrap();
         while !search.advance(1_000).is_over {}
@@ -124,7 +125,7 @@ fn every_run_that_is_found_is_confirmed() {
         }
     }
     println!("{found} found");
-    assert!(trials::exceeds(found, 20), "{found}");
+    assert!(test_support::exceeds(found, 20), "{found}");
     assert!(wrong.is_empty(), "{wrong:?}");
 }
 

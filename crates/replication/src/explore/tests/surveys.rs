@@ -19,7 +19,7 @@ fn surveyed(scenario: &Scenario, promise: Promise, can_happen: bool) -> (u64, u6
         ..Asked::staleness()
     };
     let mut surveyor = Surveyor::new(&Arc::new(scenario.clone()), asked);
-    let more = trials::sweep(1..100).filter(|_| !can_happen);
+    let more = test_support::sweep(1..100).filter(|_| !can_happen);
     for thousand in std::iter::once(0).chain(more) {
         surveyor.add(thousand * 1_000..(thousand + 1) * 1_000);
     }

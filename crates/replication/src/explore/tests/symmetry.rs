@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use serde_json::{Value as Json, json};
-use trials::{Random, exceeds, try_all};
+use test_support::{Random, exceeds, try_all};
 
 use super::{elections, leaderless, one_leader, single_key_promises, write_and_two_reads};
 use crate::explore::bfs::Bfs;

@@ -107,9 +107,10 @@ pub(super) struct Grader {
 
 impl Grader {
     pub fn new(exercise: &Arc<Scenario>, goal: &Goal) -> Self {
-        let mut alternatives = match goal.answer.is_empty() {
-            true => OpenSettings::named(exercise).ways(ALTERNATIVES),
-            false => vec![goal.answer.clone()],
+        let mut alternatives = if goal.answer.is_empty() {
+            OpenSettings::named(exercise).ways(ALTERNATIVES)
+        } else {
+            vec![goal.answer.clone()]
         };
         alternatives.reverse();
         // The lowest number that works is a question about the story's own times.

@@ -174,9 +174,10 @@ pub fn differences(before: &Json, after: &Json, pointer: &str) -> Vec<String> {
             let names = old.chain(new.filter(|name| before.get(name).is_none()));
             let found = names.flat_map(|name| inside(name, &before[name], &after[name]));
             let found: Vec<String> = found.collect();
-            match found.is_empty() && !(before.is_object() && after.is_object()) {
-                true => vec![pointer.to_owned()],
-                false => found,
+            if found.is_empty() && !(before.is_object() && after.is_object()) {
+                vec![pointer.to_owned()]
+            } else {
+                found
             }
         }
         _ => vec![pointer.to_owned()],

@@ -90,10 +90,11 @@ impl Attempt {
         let mut locked = Vec::new();
         if let Some(locks) = Locks::of(exercise).filter(|_| scenario.goal.is_some()) {
             locked = locks.changed(exercise, scenario);
-            let change = match locked.is_empty() {
+            let change = if locked.is_empty() {
                 // The grader takes its alternatives from `knobs`, which a URL can override.
-                true => normalised.with("/knobs", exercise.knobs.clone().into()),
-                false => normalised.with("/goal", Json::Null),
+                normalised.with("/knobs", exercise.knobs.clone().into())
+            } else {
+                normalised.with("/goal", Json::Null)
             };
             normalised = change.unwrap_or(normalised);
         }

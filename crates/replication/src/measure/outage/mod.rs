@@ -175,9 +175,10 @@ impl Outages {
                     is_alone: options.ack_leader_alone,
                     fallen_back: false,
                     // A later leader counts a standby only after it has answered.
-                    disconnected: match counts_standbys && !is_first {
-                        true => u16::MAX,
-                        false => 0,
+                    disconnected: if counts_standbys && !is_first {
+                        u16::MAX
+                    } else {
+                        0
                     },
                 });
                 self.stopped &= !node.bit();

@@ -12,9 +12,10 @@ use crate::trace::{Action, Outcome, Seq};
 
 /// A system with busy clients. If it has many leaders, they are in two regions.
 fn scenario(protocol: Json, script: Json) -> Scenario {
-    let regions = match protocol["kind"] == "multi_leader" {
-        true => json!([{ "name": "eu" }, { "name": "us" }]),
-        false => Json::Null,
+    let regions = if protocol["kind"] == "multi_leader" {
+        json!([{ "name": "eu" }, { "name": "us" }])
+    } else {
+        Json::Null
     };
     let mut document = json!({
         "version": 1,

@@ -122,11 +122,14 @@ impl Missing {
                 version,
                 newest: true,
                 ..
-            } if key == self.key => match version.covers(&self.version) {
-                true => Some(true),
-                // If neither version covers the other, both stay as siblings.
-                false => self.version.covers(&version).then_some(false),
-            },
+            } if key == self.key => {
+                if version.covers(&self.version) {
+                    Some(true)
+                } else {
+                    // If neither version covers the other, both stay as siblings.
+                    self.version.covers(&version).then_some(false)
+                }
+            }
             Kind::TombstoneGone { key, version, .. } if key == self.key => {
                 version.covers(&self.version).then_some(false)
             }
@@ -193,9 +196,10 @@ impl Missing {
                 Some(Cause::NotShown { persisted: seq })
             }
             Kind::Stored { write, newest, .. } if write == self.write => {
-                Some(match newest || self.version.revision_hash() != Some(0) {
-                    true => Cause::NotShown { persisted: seq },
-                    false => Cause::Outranked { had: seq, by: seq },
+                Some(if newest || self.version.revision_hash() != Some(0) {
+                    Cause::NotShown { persisted: seq }
+                } else {
+                    Cause::Outranked { had: seq, by: seq }
                 })
             }
             Kind::Stored { .. }

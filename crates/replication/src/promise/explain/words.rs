@@ -156,9 +156,10 @@ pub(crate) fn happened_at(clause: &str, at: SimTime) -> String {
 /// A sentence about the wrong clock that stamped a write.
 pub(crate) fn wrong_clock(replica: &str, write: WriteId, by_us: i64) -> String {
     let duration = span(by_us.unsigned_abs());
-    let behind_or_ahead = match by_us < 0 {
-        true => tr!(context: "how wrong a clock is", "{duration} behind"),
-        false => tr!(context: "how wrong a clock is", "{duration} ahead"),
+    let behind_or_ahead = if by_us < 0 {
+        tr!(context: "how wrong a clock is", "{duration} behind")
+    } else {
+        tr!(context: "how wrong a clock is", "{duration} ahead")
     };
     tr!(
         "The clock of {replica}, which stamped {write}, was {behind_or_ahead}.",

@@ -453,12 +453,13 @@ mod tests {
     #[test]
     fn in_random_runs_it_agrees_with_the_judge_of_histories() {
         let mut counts = [0; 2];
-        trials::try_all(300, |seed, random| {
+        test_support::try_all(300, |seed, random| {
             let mut step = |number: u32| {
                 let (key, wait_ms) = (["x", "y"][random.below(2) as usize], random.below(300));
-                match random.percent(45) {
-                    true => json!({ "wait_ms": wait_ms, "write": { key: number } }),
-                    false => json!({ "wait_ms": wait_ms, "read": [key] }),
+                if random.percent(45) {
+                    json!({ "wait_ms": wait_ms, "write": { key: number } })
+                } else {
+                    json!({ "wait_ms": wait_ms, "read": [key] })
                 }
             };
             let clients = (0..3).map(|client| json!({ "name": format!("C{client}"), "does": Vec::from_iter((0..4).map(|it| step(client * 4 + it))) }));
@@ -467,7 +468,7 @@ mod tests {
             counts[usize::from(compared(ended(document, seed).as_ref()) == State::Broken)] += 1;
         });
         assert!(
-            counts.iter().all(|count| trials::exceeds(*count, 30)),
+            counts.iter().all(|count| test_support::exceeds(*count, 30)),
             "{counts:?}"
         );
     }

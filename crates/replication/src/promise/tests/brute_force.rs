@@ -3,7 +3,7 @@
 
 use std::cmp::Ordering;
 
-use trials::{Random, exceeds, try_all};
+use test_support::{Random, exceeds, try_all};
 
 use crate::primitives::ids::{
     Change, ClientId, Dot, Held, KeyId, KeySet, NodeId, OpId, Position, Value, Vector, Version,
@@ -513,9 +513,12 @@ impl RandomVersions for Random {
 
     fn held(&mut self, key: KeyId, writes: &[(KeyId, Version)]) -> Held {
         let mut of_key: Vec<(Version, WriteId)> = of_key(key, writes).collect();
-        of_key.sort_by(|(one, _), (other, _)| match one.covers(other) {
-            true => Ordering::Greater,
-            false => Ordering::Less,
+        of_key.sort_by(|(one, _), (other, _)| {
+            if one.covers(other) {
+                Ordering::Greater
+            } else {
+                Ordering::Less
+            }
         });
         let choice = match self.below(10) {
             0 => None,

@@ -2,7 +2,7 @@
 //! Versions are stored, hints come and go, disks are lost and replaced. No replica would behave like these
 //! histories.
 
-use trials::{Random, exceeds, try_all};
+use test_support::{Random, exceeds, try_all};
 
 use crate::primitives::ids::{KeyId, NodeId, OpId, Version, WriteId};
 use crate::primitives::time::SimTime;
@@ -241,20 +241,21 @@ fn random_history(random: &mut Random, versions: Versions) -> HistoryBuilder {
             14..16 if !writes.is_empty() => {
                 let (write, _) = writes[random.below(writes.len() as u32) as usize];
                 let (home, key, write) = (NodeId((node.0 + 1) % NODES), write.key, write.write);
-                let kind = match random.percent(60) {
-                    true => Kind::HintKept {
+                let kind = if random.percent(60) {
+                    Kind::HintKept {
                         node,
                         home,
                         key,
                         write,
-                    },
-                    false => Kind::HintGone {
+                    }
+                } else {
+                    Kind::HintGone {
                         node,
                         home,
                         key,
                         write,
                         expired: random.percent(50),
-                    },
+                    }
                 };
                 history.push(None, kind);
             }

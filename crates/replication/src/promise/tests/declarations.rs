@@ -136,9 +136,10 @@ fn section(promise: Promise) -> String {
     text += &format!("\n**Tested by:** {}\n", promise.tested_by());
     let story = promise.story();
     text += &format!("\n**Example violation:** [`{story}`](../../scenarios/{story}.json)");
-    text += match self::story(promise).watches(promise) {
-        true => "\n",
-        false => ", if you add the promise to `watch`\n",
+    text += if self::story(promise).watches(promise) {
+        "\n"
+    } else {
+        ", if you add the promise to `watch`\n"
     };
     text.extend(promise.source().map(|it| format!("\n**Source:** {it}\n")));
     text

@@ -381,9 +381,10 @@ fn every_defect_is_caught_by_the_monitor_of_the_promise_that_it_breaks_and_by_no
                 wrong.push(format!("{promise:?} without {defect:?}: {without:?}"));
             }
             let (caught, implied) = (variant.caught, variant.implied);
-            let is_right = match caught.contains(promise) {
-                true => with.broken > 0,
-                false => with.broken == 0 || implied.contains(promise),
+            let is_right = if caught.contains(promise) {
+                with.broken > 0
+            } else {
+                with.broken == 0 || implied.contains(promise)
             };
             if !is_right {
                 wrong.push(format!("{promise:?} with {defect:?}: {with:?}"));

@@ -412,7 +412,7 @@ fn every_violation_of_a_run_is_proved_by_its_evidence_and_told_from_it() {
         let found = assert_all_sound(scenarios);
         for (promise, found) in Promise::STANDARD.into_iter().zip(found) {
             assert!(
-                !expected.contains(&promise) || trials::exceeds(found, 3),
+                !expected.contains(&promise) || test_support::exceeds(found, 3),
                 "group {group}, {promise:?}: {found}"
             );
         }
@@ -450,7 +450,7 @@ fn what_was_dropped_or_held_up_is_told_as_the_cause() {
 /// Checks all violations and returns how many there were of each promise.
 fn assert_all_sound(scenarios: &[Scenario]) -> [u32; Promise::STANDARD.len()] {
     let mut found = [0; Promise::STANDARD.len()];
-    for (number, scenario) in trials::sweep(scenarios.iter().enumerate()) {
+    for (number, scenario) in test_support::sweep(scenarios.iter().enumerate()) {
         let trace = trace_of(scenario, number as u64);
         let mut watch = Watch::new(scenario);
         watch.observe(&trace, scenario);

@@ -312,9 +312,10 @@ impl Known {
     fn value(&mut self, value: Value, scenario: &Scenario) {
         let words = scenario.names.value(value);
         // A text may have numbers in it, as "7 Oak Lane" has.
-        match words.contains(' ') {
-            true => self.names.push(words),
-            false => self.numbers.push(words),
+        if words.contains(' ') {
+            self.names.push(words)
+        } else {
+            self.numbers.push(words)
         }
     }
 

@@ -92,9 +92,10 @@ impl Manager {
             Some(_) => {
                 self.note_doubt(from, true, ctx);
                 self.remove_the_silent(ctx);
-                match report.is_suspect && self.config.place_of(from) == Some(0) {
-                    true => self.recover(report, ctx),
-                    false => self.admit(from, life, ctx),
+                if report.is_suspect && self.config.place_of(from) == Some(0) {
+                    self.recover(report, ctx)
+                } else {
+                    self.admit(from, life, ctx)
                 }
             }
             None => self.admit(from, life, ctx),

@@ -191,9 +191,10 @@ impl Member {
         };
         LogView {
             partition: PARTITION,
-            role: match self.is_head() {
-                true => Role::Leader,
-                false => Role::Follower,
+            role: if self.is_head() {
+                Role::Leader
+            } else {
+                Role::Follower
             },
             epoch: self.config.epoch,
             tail: self.log.range(first..self.log.len()).map(view).collect(),

@@ -68,22 +68,24 @@ impl Replica for Chain {
     const IS_BUILT_IN: bool = true;
 
     fn new(id: NodeId, structure: &Structure) -> Self {
-        let part = match structure.is_manager(id) {
-            true => Part::Manager(Manager::new(id, Arc::new(Config::first(structure)), true)),
-            false => Part::Member(Box::new(Member::new(id, structure))),
+        let part = if structure.is_manager(id) {
+            Part::Manager(Manager::new(id, Arc::new(Config::first(structure)), true))
+        } else {
+            Part::Member(Box::new(Member::new(id, structure)))
         };
         Chain { id, part }
     }
 
     fn recover(id: NodeId, structure: &Structure, _: &Settings, disk: &Store) -> Self {
         let first = || Arc::new(Config::first(structure));
-        let part = match structure.is_manager(id) {
-            true => Part::Manager(Manager::new(
+        let part = if structure.is_manager(id) {
+            Part::Manager(Manager::new(
                 id,
                 disk.config.clone().unwrap_or_else(first),
                 false,
-            )),
-            false => Part::Member(Box::new(Member::recover(id, structure, disk))),
+            ))
+        } else {
+            Part::Member(Box::new(Member::recover(id, structure, disk)))
         };
         Chain { id, part }
     }

@@ -115,9 +115,10 @@ impl Leaderless {
                 }
                 Version::Dotted {
                     dot: self.next_dot(key, &seen),
-                    seen: match ctx.settings.options.blind_writes {
-                        true => Default::default(),
-                        false => seen,
+                    seen: if ctx.settings.options.blind_writes {
+                        Default::default()
+                    } else {
+                        seen
                     },
                 }
             }
@@ -172,9 +173,10 @@ impl Leaderless {
         let mut places = SmallVec::<(NodeId, NodeId), 3>::new();
         let mut used = copies_of(key, ctx.structure);
         for home in ctx.structure.copies_of(key) {
-            let stand_in = match self.detector.is_doubted(home) && ctx.settings.sloppy {
-                true => self.stand_in(key, used, ctx.structure),
-                false => None,
+            let stand_in = if self.detector.is_doubted(home) && ctx.settings.sloppy {
+                self.stand_in(key, used, ctx.structure)
+            } else {
+                None
             };
             let at = stand_in.unwrap_or(home);
             used |= at.bit();
@@ -315,9 +317,10 @@ impl Leaderless {
     /// A node in the region from which an operation is coordinated.
     pub(super) fn stands_at(&self, op: OpId, ctx: &Ctx<'_, Self>) -> NodeId {
         let structure = ctx.structure;
-        match ctx.settings.options.clients_coordinate {
-            true => structure.leader_of(structure.region_of(Place::Client(op.client))),
-            false => self.id,
+        if ctx.settings.options.clients_coordinate {
+            structure.leader_of(structure.region_of(Place::Client(op.client)))
+        } else {
+            self.id
         }
     }
 

@@ -193,7 +193,7 @@ fn covers_oddly(one: &Held, other: &Held) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use trials::Random;
+    use test_support::Random;
 
     use super::*;
     use crate::primitives::ids::{Dot, Vector};

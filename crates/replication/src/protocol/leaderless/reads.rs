@@ -418,9 +418,10 @@ impl Leaderless {
                 // A sloppy quorum promises nothing, so it is not worth waiting for copies that are down.
                 let is_there = |copy: &NodeId| !self.detector.is_doubted(*copy);
                 let there = ctx.structure.copies_of(of.key).filter(is_there).count() as u8;
-                let w = match defect::is(ctx.structure, Defect::WriteBackSkipped) {
-                    true => 0,
-                    false => ctx.settings.w,
+                let w = if defect::is(ctx.structure, Defect::WriteBackSkipped) {
+                    0
+                } else {
+                    ctx.settings.w
                 };
                 of.want = if ctx.settings.sloppy {
                     Quorum::any(w.min(there))

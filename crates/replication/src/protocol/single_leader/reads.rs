@@ -87,9 +87,10 @@ impl Group {
                 self.send(leader, Body::AskReadIndex(read.op), ctx);
             }
         }
-        match leads {
-            true => self.answer_or_wait(read, ctx),
-            false => self.answer(read, ctx),
+        if leads {
+            self.answer_or_wait(read, ctx)
+        } else {
+            self.answer(read, ctx)
         }
     }
 
@@ -198,9 +199,12 @@ impl Group {
                         .or_first(key, self.shown[usize::from(key.0)]),
                 )
             })
-            .map(|item| match defect::is(ctx.structure, Defect::ViewTorn) {
-                true => self.torn(item, read.keys),
-                false => item,
+            .map(|item| {
+                if defect::is(ctx.structure, Defect::ViewTorn) {
+                    self.torn(item, read.keys)
+                } else {
+                    item
+                }
             })
             .collect();
         for (key, _, held) in &items {
@@ -235,9 +239,10 @@ impl Group {
                 write: Some(row.write),
             })
         });
-        match keys.iter().next() == Some(item.0) {
-            true => item,
-            false => (item.0, item.1, of_key.unwrap_or_default()),
+        if keys.iter().next() == Some(item.0) {
+            item
+        } else {
+            (item.0, item.1, of_key.unwrap_or_default())
         }
     }
 

@@ -15,9 +15,10 @@ pub fn us(text: &str) -> Option<u64> {
     words.peek()?;
     let mut sum: u64 = 0;
     while let Some(word) = words.next() {
-        let us = match word.contains(':') {
-            true => clock(word)?,
-            false => scaled(word, words.next().map_or(Some(SECOND_US), unit_us)?)?,
+        let us = if word.contains(':') {
+            clock(word)?
+        } else {
+            scaled(word, words.next().map_or(Some(SECOND_US), unit_us)?)?
         };
         sum = sum.checked_add(us)?;
     }

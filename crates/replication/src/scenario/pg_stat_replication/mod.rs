@@ -274,11 +274,12 @@ impl StandbyLag {
         }
         let ms = |us: u64| json!(us as f64 / 1000.0);
         // One share has to be above 0.
-        let split = match self.places().iter().all(|(_, us)| *us == 0) {
-            true => json!({ "on_wire": 1 }),
-            false => json!({
+        let split = if self.places().iter().all(|(_, us)| *us == 0) {
+            json!({ "on_wire": 1 })
+        } else {
+            json!({
                 "unsent": ms(self.unsent_us), "on_wire": ms(self.on_wire_us), "unapplied": ms(self.unapplied_us.min(LAG_US_MAX))
-            }),
+            })
         };
         let mut changes = vec![
             (

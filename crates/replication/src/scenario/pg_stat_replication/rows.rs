@@ -66,9 +66,10 @@ pub fn of(pasted: &str) -> Result<Vec<StandbyRow>, String> {
             round_marks.push(number);
         }
     }
-    match lines.iter().any(Line::is_expanded_lag) {
-        true => Ok(of_records(&lines, &round_marks)),
-        false => of_table(&lines),
+    if lines.iter().any(Line::is_expanded_lag) {
+        Ok(of_records(&lines, &round_marks))
+    } else {
+        of_table(&lines)
     }
 }
 

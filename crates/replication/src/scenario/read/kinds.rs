@@ -36,9 +36,10 @@ pub(crate) fn read(
         (None, 0) => fields::NODES.usual.into(),
         (None, sum) => sum,
     } as u8;
-    let promotion = match fields::CHAIN.get(document) {
-        true => Promotion::Reachable,
-        false => fields::PROMOTION.get(document),
+    let promotion = if fields::CHAIN.get(document) {
+        Promotion::Reachable
+    } else {
+        fields::PROMOTION.get(document)
     };
     let mut structure = Structure {
         kind,
@@ -169,9 +170,10 @@ fn disk(document: &Json, network: &NetworkSettings) -> Delay {
     let jitter = fields::DISK_JITTER.given(document);
     // The legs of a measured system include the time of its disks.
     let is_measured = fields::LEGS.written(document).is_some_and(Json::is_string);
-    let usual_ms = match is_measured && jitter.is_none() {
-        true => 0.0,
-        false => fields::DISK_MS.usual,
+    let usual_ms = if is_measured && jitter.is_none() {
+        0.0
+    } else {
+        fields::DISK_MS.usual
     };
     Delay::LogNormal {
         median_ms: fields::DISK_MS.given(document).unwrap_or(usual_ms),
@@ -218,9 +220,10 @@ fn heartbeat(document: &Json, settings: &mut Settings) -> Read<()> {
 }
 
 fn single_leader(document: &Json, nodes: u8, settings: &mut Settings) -> Read<()> {
-    settings.ack = match fields::CHAIN.get(document) {
-        true => Ack::Sync,
-        false => ack(document, nodes)?,
+    settings.ack = if fields::CHAIN.get(document) {
+        Ack::Sync
+    } else {
+        ack(document, nodes)?
     };
     settings.visible = (fields::VISIBLE.given(document)).unwrap_or(match settings.ack {
         Ack::Quorum => Visible::OnCommit,
@@ -293,14 +296,16 @@ fn ack(document: &Json, nodes: u8) -> Read<Ack> {
         let count = field.count(document, most, why);
         count.map(|count| count.unwrap_or(1))
     };
-    let k = match is_semi_sync {
-        true => (followers, " (the followers)"),
-        false => (NODES_MAX - 1, ""),
+    let k = if is_semi_sync {
+        (followers, " (the followers)")
+    } else {
+        (NODES_MAX - 1, "")
     };
     let k = count(&fields::ACK_K, k)?;
-    let min = match is_in_sync {
-        true => (nodes, " (the replicas)"),
-        false => (NODES_MAX, ""),
+    let min = if is_in_sync {
+        (nodes, " (the replicas)")
+    } else {
+        (NODES_MAX, "")
     };
     let min = count(&fields::ACK_MIN, min)?;
     let known = if has_standbys { nodes } else { NODES_MAX };
@@ -314,9 +319,10 @@ fn ack(document: &Json, nodes: u8) -> Read<Ack> {
         return Err(fields::ACK_ANY.refuse(document, &"beside first: only one of the two"));
     }
     let listed = followers.min(list.iter().count() as u8);
-    let standbys = match has_standbys {
-        true => (listed, " (the list, without a leader)"),
-        false => (NODES_MAX - 1, ""),
+    let standbys = if has_standbys {
+        (listed, " (the list, without a leader)")
+    } else {
+        (NODES_MAX - 1, "")
     };
     let counted = if first {
         fields::ACK_FIRST

@@ -53,12 +53,16 @@ pub(super) fn from_typed(bytes: &[u8]) -> Read<Scenario> {
     if let Ok(document @ Json::Object(_)) = reader::parse(bytes) {
         return spell_out_and_read(document);
     }
-    match lenient_json::text_of(bytes) {
-        Some(text) if bytes.len() <= limits::FILE_BYTES && !text.trim().is_empty() => {
-            from_bytes(lenient_json::as_json(&text)?.as_bytes())
-        }
-        _ => from_bytes(bytes),
+    if bytes.len() > limits::FILE_BYTES {
+        return from_bytes(bytes);
     }
+    let text = text::file::decode(bytes);
+    let text =
+        text.map_err(|why| ScenarioError::new("", why.said("a scenario is a JSON object")))?;
+    if text.trim().is_empty() {
+        return from_bytes(text.as_bytes());
+    }
+    from_bytes(lenient_json::as_json(&text)?.as_bytes())
 }
 
 pub(super) fn from_document(document: Json) -> Read<Scenario> {
@@ -185,9 +189,10 @@ fn read(document: Json) -> Read<Scenario> {
     let root = At::root(&document).object(objects::ROOT)?;
     let version = root.at("version");
     let is_newer = version.json().and_then(Json::as_u64) > Some(limits::VERSION);
-    let why = match is_newer {
-        true => ". This file is for a newer version of Replicascope",
-        false => "",
+    let why = if is_newer {
+        ". This file is for a newer version of Replicascope"
+    } else {
+        ""
     };
     version.whole_of(limits::VERSION..=limits::VERSION, why)?;
     let title = root.at("title").name(limits::TITLE_CHARS)?.to_owned();
@@ -295,9 +300,10 @@ fn limits(root: &Object<'_>, structure: &Structure) -> Read<Limits> {
     let time_us = object.or("time_ms", 10_000_000, |at| at.ms_as_us(limits::RUN_MS))?;
     let counts_in_vectors =
         structure.kind == ProtocolKind::MultiLeader || structure.versions == Versions::Dotted;
-    let (operations_max, why) = match counts_in_vectors {
-        true => (limits::OPERATIONS_OF_VECTORS, " (version vectors)"),
-        false => (*limits::OPERATIONS.end(), ""),
+    let (operations_max, why) = if counts_in_vectors {
+        (limits::OPERATIONS_OF_VECTORS, " (version vectors)")
+    } else {
+        (*limits::OPERATIONS.end(), "")
     };
     Ok(Limits {
         time: SimTime(time_us),

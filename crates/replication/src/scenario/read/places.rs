@@ -140,9 +140,10 @@ pub(crate) fn target(
     names: &Names,
     replica: bool,
 ) -> Read<Target> {
-    let nodes = match replica {
-        true => &names.nodes[..usize::from(structure.nodes)],
-        false => &names.nodes[..],
+    let nodes = if replica {
+        &names.nodes[..usize::from(structure.nodes)]
+    } else {
+        &names.nodes[..]
     };
     let leader = (structure.kind == ProtocolKind::SingleLeader).then_some("leader");
     let text = at.as_str();

@@ -8,6 +8,7 @@ use std::ops::RangeInclusive;
 
 use serde::de::{DeserializeSeed, Deserializer, Error as _, MapAccess, SeqAccess, Visitor};
 use serde_json::{Map, Number, Value as Json};
+use text::lenient_json::{SyntaxError, too_deep};
 
 use super::visible::{hides, visible};
 use crate::scenario::limits;
@@ -56,43 +57,6 @@ impl fmt::Display for ScenarioError {
 }
 
 impl std::error::Error for ScenarioError {}
-
-/// Why a text is no JSON document, and where.
-#[derive(Clone, Debug, PartialEq, Eq)]
-#[doc(hidden)]
-pub struct SyntaxError {
-    pub(super) line: usize,
-    pub(super) column: usize,
-    /// What is there, and what is allowed.
-    pub message: String,
-    /// Whether the text is JSON, but has a field twice or is nested too deep.
-    pub is_about_content: bool,
-}
-
-impl SyntaxError {
-    /// The byte of `text` that it is about.
-    pub fn place_in(&self, text: &str) -> usize {
-        let above = text.split_inclusive('\n').take(self.line.saturating_sub(1));
-        let start: usize = above.map(str::len).sum();
-        let line = text[start..].lines().next().unwrap_or_default();
-        start
-            + line
-                .chars()
-                .take(self.column.saturating_sub(1))
-                .map(char::len_utf8)
-                .sum::<usize>()
-    }
-
-    pub(super) fn of_scenario(self) -> ScenarioError {
-        let SyntaxError {
-            line,
-            column,
-            message,
-            ..
-        } = self;
-        ScenarioError::new("", format!("line {line}, column {column}: {message}"))
-    }
-}
 
 /// The result of reading something.
 pub(crate) type Read<T> = Result<T, ScenarioError>;
@@ -150,9 +114,10 @@ impl<'a> At<'a> {
     /// A list with an allowed number of entries.
     pub fn list(&self, count: RangeInclusive<usize>, of: &str) -> Read<Vec<At<'a>>> {
         let (least, most) = (*count.start(), *count.end());
-        let how_many = match least == most {
-            true => least.to_string(),
-            false => format!("{least} to {most}"),
+        let how_many = if least == most {
+            least.to_string()
+        } else {
+            format!("{least} to {most}")
         };
         match self.value {
             Some(Json::Array(items)) if count.contains(&items.len()) => {
@@ -463,7 +428,7 @@ pub(crate) fn parse(bytes: &[u8]) -> Read<Json> {
     if text.trim_ascii().is_empty() {
         return refuse("the file is empty: a scenario is a JSON object".to_owned());
     }
-    parse_text(text).map_err(SyntaxError::of_scenario)
+    parse_text(text).map_err(|error| ScenarioError::new("", error.to_string()))
 }
 
 pub(super) fn parse_text(text: &str) -> Result<Json, SyntaxError> {
@@ -519,13 +484,6 @@ pub(crate) fn within_depth(document: Json) -> Read<Json> {
         }
     }
     Err(ScenarioError::new("", too_deep()))
-}
-
-pub(crate) fn too_deep() -> String {
-    format!(
-        "nested too deep: at most {} levels are allowed",
-        limits::DEPTH
-    )
 }
 
 /// Builds a document, and refuses two things that serde_json accepts: a field that is there twice, of which it would

@@ -200,9 +200,10 @@ fn fault(
             forced: entry.or("forced", false, |at| at.boolean())?,
         },
         _ => Intervention::Restore {
-            node: match is_all {
-                true => None,
-                false => Some(replica().map_err(|error| error.or("all"))?),
+            node: if is_all {
+                None
+            } else {
+                Some(replica().map_err(|error| error.or("all"))?)
             },
             as_of: entry.or("as_of_ms", None, |at| {
                 let as_of = SimTime(at.ms_as_us(limits::TIME_MS)?);

@@ -128,9 +128,10 @@ fn writes(
             homes[usize::from(key.0)] = places::region(&at, regions)?;
         }
     }
-    Ok(match fields::WRITE_TO_HOME.get(document) {
-        true => WritePolicy::Home { homes },
-        false => WritePolicy::Local,
+    Ok(if fields::WRITE_TO_HOME.get(document) {
+        WritePolicy::Home { homes }
+    } else {
+        WritePolicy::Local
     })
 }
 

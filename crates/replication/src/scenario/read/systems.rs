@@ -418,7 +418,7 @@ mod tests {
 
     #[test]
     fn a_change_to_an_edition_leaves_nothing_of_another() {
-        for edition in trials::sweep(editions()) {
+        for edition in test_support::sweep(editions()) {
             let direct = read(named(&edition.id));
             for other in editions().filter(|other| other.newest().id == edition.newest().id) {
                 let changed = read(named(&other.id)).with("/preset", edition.id.as_str().into());

@@ -62,9 +62,12 @@ fn check_script(scenario: &Scenario) -> Read<()> {
                 for (pointer, value) in written["set"].as_object().into_iter().flatten() {
                     pointer::put(&mut parts, pointer, value.clone())?;
                 }
-                let checked = stays(document, &parts).and_then(|()| match scenario.is_chain() {
-                    true => settings_of_chain(&parts, settings),
-                    false => Ok(()),
+                let checked = stays(document, &parts).and_then(|()| {
+                    if scenario.is_chain() {
+                        settings_of_chain(&parts, settings)
+                    } else {
+                        Ok(())
+                    }
                 });
                 checked.map_err(|error| ScenarioError::new(place("set"), error.to_string()))
             }

@@ -5,7 +5,7 @@ use std::fs;
 use std::sync::Arc;
 
 use serde_json::{Value as Json, json};
-use trials::{Random, try_all};
+use test_support::{Random, try_all};
 
 use super::proportion::wilson;
 use super::*;
@@ -22,7 +22,7 @@ pub(super) mod warnings;
 /// Every shipped scenario.
 fn shipped() -> Vec<Arc<Scenario>> {
     let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/../../scenarios");
-    let files = trials::files(folder);
+    let files = test_support::files(folder);
     let read = |path| Arc::new(Scenario::from_bytes(&fs::read(path).unwrap()).unwrap());
     files.iter().map(read).collect()
 }
@@ -498,9 +498,10 @@ fn a_crash_in_the_larger_region(protocol: Json) -> Survey {
         json!({ "name": name, "region": region,
             "random": { "writes_per_s": 5, "reads_per_s": 5, "keys": ["x"] } })
     };
-    let first = match protocol["kind"] == "single_leader" {
-        true => "leader",
-        false => "A",
+    let first = if protocol["kind"] == "single_leader" {
+        "leader"
+    } else {
+        "A"
     };
     let scenario = read(json!({
         "version": 1, "title": "A crash here",

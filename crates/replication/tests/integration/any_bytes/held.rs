@@ -1,4 +1,4 @@
-//! Checks that must hold for any file, whatever its bytes are. The fuzzer in `crates/fuzz` uses them too.
+//! Checks that must hold for any file, whatever its bytes are. The fuzzer in `crates/dev/fuzz` uses them too.
 
 use replication::scenario::Scenario;
 

@@ -2,7 +2,7 @@
 
 mod held;
 
-use trials::try_all;
+use test_support::try_all;
 
 const SHIPPED: [&str; 3] = [
     include_str!("../../../../../scenarios/double-transfer.json"),

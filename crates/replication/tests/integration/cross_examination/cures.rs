@@ -7,7 +7,7 @@ use replication::fixes::{Finding, FixSearch, sample, trial};
 use replication::promise::{Promise, State};
 use replication::scenario::Scenario;
 use serde_json::{Value as Json, json};
-use trials::Random;
+use test_support::Random;
 
 use super::assert_none;
 use super::small::pick;
@@ -53,19 +53,20 @@ fn faults(nodes: [&str; 3], random: &mut Random) -> Json {
 }
 
 fn story(random: &mut Random) -> Json {
-    let (protocol, nodes) = match random.percent(80) {
-        true => (
+    let (protocol, nodes) = if random.percent(80) {
+        (
             json!({
                 "kind": "single_leader", "nodes": 3, "heartbeat_ms": 200, "failure_timeout_ms": 500,
                 "promotion": pick(random, &["majority", "reachable"]),
                 "ack": { "mode": pick(random, &["async", "async", "semi_sync", "quorum"]) },
             }),
             ["L", "F1", "F2"],
-        ),
-        false => (
+        )
+    } else {
+        (
             json!({ "kind": "leaderless", "nodes": 3, "coordinator": "node", "w": random.between(1, 2), "r": 1 }),
             ["A", "B", "C"],
-        ),
+        )
     };
     let mut ann = vec![json!({ "wait_ms": random.between(0, 200), "write": { "x": 1 } })];
     let mut bob = vec![json!({ "wait_ms": random.between(0, 900), "read": ["x"] })];
@@ -99,9 +100,10 @@ fn with_further_operations(scenario: &Scenario, random: &mut Random) -> Arc<Scen
         let last_ms = [300, 2000, 6000][random.below(3) as usize];
         let mut entry =
             json!({ "at_ms": random.between(0, last_ms), "client": pick(random, &["Ann", "Bob"]) });
-        match random.percent(35) {
-            true => entry["write"] = json!({ "x": value }),
-            false => entry["read"] = json!(["x"]),
+        if random.percent(35) {
+            entry["write"] = json!({ "x": value })
+        } else {
+            entry["read"] = json!(["x"])
         }
         document["script"]
             .as_array_mut()
@@ -116,7 +118,7 @@ fn with_further_operations(scenario: &Scenario, random: &mut Random) -> Arc<Scen
 #[ignore = "slow"]
 fn a_fix_that_holds_without_a_remark_holds_after_further_reads_and_writes() {
     let (mut wrong, mut held) = (Vec::new(), 0);
-    for number in trials::sweep(0..60_u64) {
+    for number in test_support::sweep(0..60_u64) {
         let (random, promise) = (
             &mut Random::of(number),
             PROMISES[number as usize % PROMISES.len()],
@@ -149,5 +151,5 @@ fn a_fix_that_holds_without_a_remark_holds_after_further_reads_and_writes() {
     }
     println!("{held} fixes held without a remark");
     assert_none(&wrong);
-    assert!(trials::exceeds(held, 100), "{held}");
+    assert!(test_support::exceeds(held, 100), "{held}");
 }

@@ -87,7 +87,7 @@ fn a_fix_changes_only_what_it_names() {
         fixes += examine(&format!("number {number}"), &scenario, &[one], &mut wrong);
     }
     assert_none(&wrong);
-    assert!(trials::exceeds(fixes, 4_000), "{fixes}");
+    assert!(test_support::exceeds(fixes, 4_000), "{fixes}");
 }
 
 #[test]

@@ -6,7 +6,7 @@ use replication::fixes::{Attempt, AttemptOutcome, Finding, FixSearch, first_advi
 use replication::promise::Promise;
 use replication::scenario::Scenario;
 use serde_json::json;
-use trials::Random;
+use test_support::Random;
 
 use super::cures::{PROMISES, incident};
 use super::{assert_none, shipped};
@@ -69,7 +69,7 @@ fn contradictions(name: &str, story: &Arc<Scenario>, promise: Promise) -> Vec<St
 #[ignore = "it grades fixes of every story"]
 fn weekly_they_agree_on_the_shipped_stories() {
     let mut wrong = Vec::new();
-    for (name, story) in trials::sweep(shipped()) {
+    for (name, story) in test_support::sweep(shipped()) {
         let asked = story
             .goal
             .iter()
@@ -89,7 +89,7 @@ fn weekly_they_agree_on_the_shipped_stories() {
 #[test]
 #[ignore = "slow"]
 fn they_agree_on_random_stories() {
-    let wrong = trials::sweep(0..30_u64).flat_map(|number| {
+    let wrong = test_support::sweep(0..30_u64).flat_map(|number| {
         let promise = PROMISES[number as usize % PROMISES.len()];
         contradictions(
             &number.to_string(),

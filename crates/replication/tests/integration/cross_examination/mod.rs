@@ -16,7 +16,7 @@ use replication::primitives::time::SimTime;
 use replication::run::{self, Run};
 use replication::scenario::Scenario;
 
-const ROOT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../..");
+const ROOT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../..");
 
 /// The stories, the puzzles and the known figures, with the names of their files.
 fn shipped() -> Vec<(String, Arc<Scenario>)> {
@@ -28,7 +28,7 @@ fn shipped() -> Vec<(String, Arc<Scenario>)> {
         "figures",
         "crates/text_form/tests/golden",
     ] {
-        for path in trials::files(format!("{ROOT}/{folder}")) {
+        for path in test_support::files(format!("{ROOT}/{folder}")) {
             let text = fs::read_to_string(&path).expect("a text");
             let json = match path.extension().and_then(|it| it.to_str()) {
                 Some("json") => &text,
@@ -47,7 +47,7 @@ fn shipped() -> Vec<(String, Arc<Scenario>)> {
 
 /// The numbers of the small scenarios that this run tries.
 fn small_ones() -> impl Iterator<Item = u64> {
-    trials::sweep(0..5_000)
+    test_support::sweep(0..5_000)
 }
 
 fn whole(scenario: &Arc<Scenario>, seed: u64) -> Box<dyn Run> {

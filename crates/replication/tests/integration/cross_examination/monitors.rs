@@ -7,7 +7,7 @@ use replication::promise::{Promise, State};
 use replication::scenario::Scenario;
 use replication::trace::{Action, Kind, Outcome};
 use serde_json::json;
-use trials::Random;
+use test_support::Random;
 
 use super::whole;
 

@@ -236,14 +236,14 @@ impl Held {
 #[test]
 fn no_seed_of_a_shipped_scenario_contradicts_its_search() {
     let mut held = Held::default();
-    for (name, scenario) in trials::sweep(shipped()) {
+    for (name, scenario) in test_support::sweep(shipped()) {
         held.examine(&name, &scenario, FaultBounds::default());
     }
     assert_none(&held.wrong);
     assert!(
-        trials::exceeds(held.never, 100)
-            && trials::exceeds(held.broken, 50)
-            && trials::exceeds(held.complete, 20),
+        test_support::exceeds(held.never, 100)
+            && test_support::exceeds(held.broken, 50)
+            && test_support::exceeds(held.complete, 20),
         "{held:?}"
     );
 }

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use replication::explore::FaultBounds;
 use replication::scenario::Scenario;
 use serde_json::{Value as Json, json};
-use trials::Random;
+use test_support::Random;
 
 /// A scenario, and the faults that its script has.
 pub fn scenario(number: u64) -> (Arc<Scenario>, FaultBounds) {

@@ -74,5 +74,5 @@ fn a_survey_counts_what_ordinary_runs_count() {
     let small = small_ones().map(|it| compare(&format!("number {it}"), &small::scenario(it).0, 4));
     let (wrong, broken): (Vec<_>, Vec<_>) = shipped.chain(small).unzip();
     assert_none(&Vec::from_iter(wrong.into_iter().flatten()));
-    assert!(trials::exceeds(broken.iter().sum::<u64>(), 4_000));
+    assert!(test_support::exceeds(broken.iter().sum::<u64>(), 4_000));
 }

@@ -72,7 +72,7 @@ fn scenarios() -> Vec<(String, Scenario)> {
 
 #[test]
 fn a_setting_whose_need_is_not_met_leaves_the_run_the_same() {
-    for (source, scenario) in trials::sweep(scenarios()) {
+    for (source, scenario) in test_support::sweep(scenarios()) {
         let before = outcome(&scenario);
         for field in fields::settings() {
             for changed in idle_changes(field, &scenario) {

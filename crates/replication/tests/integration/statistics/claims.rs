@@ -12,7 +12,10 @@ use replication::scenario::Scenario;
 use serde_json::{Value as Json, json};
 
 fn shipped(name: &str) -> Scenario {
-    let path = format!("{}/../../scenarios/{name}.json", env!("CARGO_MANIFEST_DIR"));
+    let path = format!(
+        "{}/../../../scenarios/{name}.json",
+        env!("CARGO_MANIFEST_DIR")
+    );
     Scenario::from_bytes(&std::fs::read(path).expect("shipped")).expect("valid")
 }
 

@@ -70,7 +70,7 @@ fn a_crash_loses_what_was_not_sent_and_nothing_else_whenever_the_failover_comes(
         (5_000, &Json::Null, 65..=100),
     ];
     for (lag_ms, split, expected) in table {
-        for timeout_ms in trials::sweep([400, 3_000, 30_000]) {
+        for timeout_ms in test_support::sweep([400, 3_000, 30_000]) {
             let lost = lost(lag_ms, split, timeout_ms);
             assert!(
                 expected.contains(&lost),
@@ -140,7 +140,7 @@ fn longer_than(ms: f64) -> f64 {
 #[ignore = "a figure from 10,000 runs"]
 fn weekly_how_often_ones_own_write_is_missing_is_a_matter_of_lag_and_not_of_load() {
     const SEEDS: u64 = 10_000;
-    for others_per_s in trials::sweep([0, 32]) {
+    for others_per_s in test_support::sweep([0, 32]) {
         let scenario = one_who_looks(others_per_s);
         let mut stale = [0u32; 3];
         for seed in 0..SEEDS {

@@ -98,7 +98,7 @@ fn exponential(means_ms: [f64; 4]) -> Json {
 #[test]
 fn exponential_delays_give_what_the_formula_says() {
     let protocol = json!({ "nodes": 3, "w": 1, "r": 1, "legs": exponential([20.0; 4]) });
-    for wait_ms in trials::sweep([0, 5, 20, 60]) {
+    for wait_ms in test_support::sweep([0, 5, 20, 60]) {
         let truth = 10.0 / 27.0 * 193.0 / 288.0 * libm::exp(-(wait_ms as f64) / 20.0);
         let found = missed(&protocol, wait_ms, 100_000);
         assert!(
@@ -128,7 +128,7 @@ fn baseline<const N: usize>(w: usize, r: usize, means_ms: [f64; 4], after_ms: f6
 #[ignore = "slow"]
 fn other_quorums_are_as_stale_as_in_a_plain_monte_carlo_routine() {
     let means_ms = [40.0, 5.0, 10.0, 20.0];
-    for (nodes, w, r, truth) in trials::sweep([
+    for (nodes, w, r, truth) in test_support::sweep([
         (3, 2, 1, baseline::<3>(2, 1, means_ms, 15.0)),
         (3, 1, 2, baseline::<3>(1, 2, means_ms, 15.0)),
         (5, 1, 1, baseline::<5>(1, 1, means_ms, 15.0)),

@@ -1,24 +1,21 @@
 //! Questions about the evidence of a violation: which write was missed, and which messages should have brought it.
 
+use narration::Wording;
 use replication::primitives::ids::{Change, KeyId, NodeId, OpId, Place, Value, WriteId};
 use replication::promise::{Promise, Violation};
 use replication::scenario::ShownAs;
 use replication::trace::{Action, Kind, Record, Seq};
+use run_index::{Message, Moment, Participants};
 use text::tr;
-
-use crate::query::moment::Moment;
-use crate::query::requests::trip::{Trip, TripEnd};
-use crate::query::story::focus::Focus;
-use crate::records::Message;
 
 /// How many records are searched for the message that brings a write to a replica.
 const RECORDS_MAX: usize = 20_000;
 
 /// The evidence of a violation.
 pub(in crate::diagram) struct Exhibits<'a> {
-    pub now: &'a Moment<'a>,
+    pub moment: &'a Moment<'a>,
     pub violation: &'a Violation,
-    pub focus: Focus,
+    pub focus: Participants,
     /// Its records, in order.
     pub records: Vec<&'a Record>,
     /// The writes that begin in it, in order.
@@ -27,18 +24,12 @@ pub(in crate::diagram) struct Exhibits<'a> {
     pub missed: Option<WriteId>,
 }
 
-/// What becomes of a message.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(in crate::diagram) enum Delivery {
-    Arrives,
-    Lost,
-    LinkIsCut,
-    ReceiverIsDown,
-}
-
 impl<'a> Exhibits<'a> {
-    pub fn of(now: &'a Moment<'a>, violation: &'a Violation) -> Self {
-        let records = violation.evidence.iter().filter_map(|seq| now.record(*seq));
+    pub fn of(moment: &'a Moment<'a>, violation: &'a Violation) -> Self {
+        let records = violation
+            .evidence
+            .iter()
+            .filter_map(|seq| moment.record(*seq));
         let records: Vec<&Record> = records.collect();
         let writes = records.iter().filter_map(|record| match record.kind {
             Kind::Invoked {
@@ -48,9 +39,9 @@ impl<'a> Exhibits<'a> {
             _ => None,
         });
         let mut exhibits = Exhibits {
-            now,
+            moment,
             violation,
-            focus: Focus::on(now.run, Some(violation)),
+            focus: Participants::on(moment.run, Some(violation)),
             writes: writes.collect(),
             records,
             missed: None,
@@ -140,7 +131,7 @@ impl<'a> Exhibits<'a> {
 
     /// The write for which a message is in the evidence. The message may carry others too.
     fn carried(&self, sent: Seq) -> Option<WriteId> {
-        let (_, message) = self.now.message(sent)?;
+        let (_, message) = self.moment.message(sent)?;
         let earlier = self.writes.iter().filter(|(begins, ..)| *begins < sent);
         let mut earlier = self.missed.into_iter().chain(earlier.rev().map(|it| it.1));
         let named = earlier.clone().find(|it| self.brings(&message, *it));
@@ -154,7 +145,12 @@ impl<'a> Exhibits<'a> {
         let carries = message.carries;
         let is_entry = || {
             let (partition, from, upto) = (carries.partition?, carries.from?, carries.upto?);
-            let entry = |index| self.now.index.appended_at(partition, index, upto.epoch);
+            let entry = |index| {
+                self.moment
+                    .index
+                    .writes
+                    .first_append_at_index(partition, index, upto.epoch)
+            };
             let mut entries = (from.index..=upto.index).filter_map(entry);
             entries.find(|entry| entry.write == Some(write))
         };
@@ -164,7 +160,7 @@ impl<'a> Exhibits<'a> {
     /// The first message that brings a write to a replica, unless the replica gets it in another way.
     fn first_sending(&self, write: WriteId, to: NodeId) -> Option<Seq> {
         let (begins, ..) = self.writes.iter().find(|(_, it, _)| *it == write)?;
-        let later = self.now.run.records().iter().skip(begins.index());
+        let later = self.moment.run.records().iter().skip(begins.index());
         let first = later.take(RECORDS_MAX).find(|record| match record.kind {
             Kind::Appended {
                 node, write: it, ..
@@ -180,7 +176,7 @@ impl<'a> Exhibits<'a> {
 
     /// The operations that the evidence mentions, and those of the writes that it has, in order.
     pub fn ops(&self) -> Vec<OpId> {
-        let of_write = |write: Option<WriteId>| Some(self.now.index.write(write?)?.op);
+        let of_write = |write: Option<WriteId>| Some(self.moment.index.writes.get(write?)?.op);
         let mut ops: Vec<OpId> = Vec::new();
         for record in &self.records {
             let op = match record.kind {
@@ -202,67 +198,50 @@ impl<'a> Exhibits<'a> {
     pub fn write_words(&self, write: WriteId) -> String {
         let words = self.plain_write_words(write);
         let mut others = self.writes.iter().filter(|(_, it, _)| *it != write);
-        match others.any(|(_, other, _)| self.plain_write_words(*other) == words) {
-            true => tr!("{words} ({number})", number = format!("#{}", write.0)),
-            false => words,
+        if others.any(|(_, other, _)| self.plain_write_words(*other) == words) {
+            tr!("{words} ({number})", number = format!("#{}", write.0))
+        } else {
+            words
         }
     }
 
     fn plain_write_words(&self, write: WriteId) -> String {
-        let now = self.now;
-        let Some(facts) = now.index.write(write) else {
-            return now.number(write);
+        let moment = self.moment;
+        let Some(facts) = moment.index.writes.get(write) else {
+            return moment.write_number(write);
         };
         // If a write counts twice, the change matters, and not its result.
-        let shows_result = !now.has_many_leaders() && self.violation.promise != Promise::AtMostOnce;
-        let key = now.names.key(facts.key);
+        let shows_result =
+            !moment.is_multi_leader() && self.violation.promise != Promise::AtMostOnce;
+        let key = moment.names.key(facts.key);
         match (facts.change, facts.value.filter(|_| shows_result)) {
             (Change::Set(Value::Absent), _) => tr!("the deletion of {key}"),
             (Change::Set(value), _) | (Change::Add(_), Some(value)) => {
                 self.value_words(facts.key, value)
             }
-            (Change::Call(_), _) => tr!("{key} = {value}", value = now.requested(write)),
-            _ => tr!(context: "a key and its value", "{key} {value}", value = now.requested(write)),
+            (Change::Call(_), _) => tr!("{key} = {value}", value = moment.request_label(write)),
+            _ => {
+                tr!(context: "a key and its value", "{key} {value}", value = moment.request_label(write))
+            }
         }
     }
 
     /// A value has its key's name, unless it speaks for itself.
     pub fn value_words(&self, key: KeyId, value: Value) -> String {
-        let now = self.now;
-        let is_money = now.run.scenario().shown_as.get(usize::from(key.0)) == Some(&ShownAs::Money);
+        let moment = self.moment;
+        let is_money =
+            moment.run.scenario().shown_as.get(usize::from(key.0)) == Some(&ShownAs::Money);
         let has_other_key = self.writes.iter().any(|(.., of)| *of != key)
             || self.has(|kind| matches!(*kind, Kind::Saw { key: of, .. } if of != key));
         let (words, speaks) = match value {
-            Value::Text(_) => (now.quoted(value), true),
-            Value::Number(_) => (now.shown(key, value), is_money && !has_other_key),
-            Value::Absent | Value::Set(_) => (now.value(value), !has_other_key),
+            Value::Text(_) => (moment.quoted_value(value), true),
+            Value::Number(_) => (moment.value_label(key, value), is_money && !has_other_key),
+            Value::Absent | Value::Set(_) => (moment.value_text(value), !has_other_key),
         };
-        match speaks {
-            true => words,
-            false => tr!("{key} = {words}", key = now.names.key(key)),
+        if speaks {
+            words
+        } else {
+            tr!("{key} = {words}", key = moment.names.key(key))
         }
-    }
-}
-
-impl Moment<'_> {
-    /// What becomes of a message, and when, in microseconds.
-    pub(in crate::diagram) fn delivery(
-        &self,
-        sending: &Record,
-        message: &Message,
-    ) -> (Delivery, u64) {
-        let trip = Trip::of(self, sending, message);
-        let losses = self.index.losses();
-        let later = &losses[losses.partition_point(|loss| *loss < sending.seq)..];
-        let loss = (later.iter().filter_map(|loss| self.record(*loss)))
-            .take_while(|loss| loss.at.0 <= trip.ends_us)
-            .find(|loss| loss.cause == Some(sending.seq));
-        let delivery = match (loss.map(|loss| loss.kind), trip.end) {
-            (Some(Kind::Lost { cut: true }), _) => Delivery::LinkIsCut,
-            (Some(Kind::Undelivered), _) => Delivery::ReceiverIsDown,
-            (_, TripEnd::Arrives) => Delivery::Arrives,
-            _ => Delivery::Lost,
-        };
-        (delivery, trip.ends_us)
     }
 }

@@ -10,11 +10,12 @@ use replication::promise::Violation;
 use replication::root_cause::RootCause;
 use replication::run::Run;
 use replication::trace::Kind;
+use run_index::Moment;
 
 use super::Diagram;
-use crate::query::indexes::index::SceneIndex;
-use crate::query::moment::Moment;
-pub(super) use evidence::{Delivery, Exhibits};
+use crate::index::SceneIndex;
+
+pub(super) use evidence::Exhibits;
 pub(super) use sketch::cast;
 
 /// How a promise was broken.
@@ -42,7 +43,7 @@ pub fn walkthrough(
     violation: &Violation,
     cause: &RootCause,
 ) -> Walkthrough {
-    let (now, mut violation) = (Moment::of(run, index), violation.clone());
+    let (moment, mut violation) = (Moment::new(run, index), violation.clone());
     for strike in cause.culprits.iter().filter_map(|culprit| culprit.record) {
         let is_of_message = matches!(
             run.records()[strike.index()].kind,
@@ -52,7 +53,7 @@ pub fn walkthrough(
             violation.evidence.insert(place, strike);
         }
     }
-    let exhibits = Exhibits::of(&now, &violation);
+    let exhibits = Exhibits::of(&moment, &violation);
     let steps = steps::of(&exhibits);
     let sketch = sketch::sketch(&exhibits, &steps);
     let told = |step: steps::PlacedStep| WalkthroughStep {

@@ -3,6 +3,7 @@
 use replication::primitives::ids::{OpId, Place};
 use replication::primitives::ordered::sort_by_key;
 use replication::trace::{Kind, MessageKind, Seq};
+use run_index::is_chatter;
 
 use super::evidence::Exhibits;
 use super::steps::{self, PlacedStep, StepSpot};
@@ -11,7 +12,6 @@ use crate::diagram::managers::lane_of;
 use crate::diagram::plan::Plan;
 use crate::diagram::view::evidence_span;
 use crate::diagram::{Diagram, drawn};
-use crate::records::is_chatter;
 
 /// Its width, in pixels.
 const WIDTH: f64 = 304.0;
@@ -26,16 +26,16 @@ const OF_AN_OP_MAX: usize = 12;
 
 /// The diagram of these steps.
 pub(super) fn sketch(exhibits: &Exhibits<'_>, steps: &[PlacedStep]) -> Diagram {
-    let now = exhibits.now;
+    let moment = exhibits.moment;
     let mut contents = DiagramContents::of_evidence(exhibits, evidence_span(exhibits), Vec::new());
     contents.is_sketch = true;
-    contents.mark_victim(now, &exhibits.focus);
+    contents.mark_victim(moment, &exhibits.focus);
     contents.remarks.clear();
     for (number, step) in (1..).zip(steps) {
         contents
             .remarks
             .extend(step.spots.iter().map(|spot| LaneRemark {
-                place: lane_of(now, spot.place),
+                place: lane_of(moment, spot.place),
                 at_us: spot.at_us,
                 words: u32::to_string(&number),
                 class: if step.is_harm {
@@ -45,11 +45,11 @@ pub(super) fn sketch(exhibits: &Exhibits<'_>, steps: &[PlacedStep]) -> Diagram {
                 },
             }));
     }
-    let height = HEIGHT.max(LANE_H * Plan::places(now, &contents).len() as f64);
+    let height = HEIGHT.max(LANE_H * Plan::places(moment, &contents).len() as f64);
     drawn::draw(
-        now,
+        moment,
         &contents,
-        Plan::of(now, &contents, (WIDTH, height), None),
+        Plan::of(moment, &contents, (WIDTH, height), None),
     )
 }
 
@@ -70,8 +70,8 @@ pub(in crate::diagram) fn cast(exhibits: &Exhibits<'_>) -> (Vec<Place>, Vec<Seq>
 
 /// The message that a step is about, or that has brought what it is about.
 fn led_to(exhibits: &Exhibits<'_>, spot: &StepSpot) -> Option<Seq> {
-    let now = exhibits.now;
-    let record = now.record(spot.seq)?;
+    let moment = exhibits.moment;
+    let record = moment.record(spot.seq)?;
     match record.kind {
         Kind::Sent { .. } => Some(record.seq),
         Kind::Saw { .. }
@@ -81,9 +81,9 @@ fn led_to(exhibits: &Exhibits<'_>, spot: &StepSpot) -> Option<Seq> {
         | Kind::Stored { .. }
         | Kind::Conflict { .. }
         | Kind::HintKept { .. } => {
-            let causes = std::iter::successors(Some(record), |it| now.record(it.cause?));
+            let causes = std::iter::successors(Some(record), |it| moment.record(it.cause?));
             let arrival = (causes.take(CAUSES_MAX)).find(|it| it.kind == Kind::Delivered)?;
-            let (sending, message) = now.message(arrival.cause?)?;
+            let (sending, message) = moment.message(arrival.cause?)?;
             let counts = message.to == spot.place && !is_chatter(message.kind, true);
             counts.then_some(sending.seq)
         }
@@ -94,15 +94,17 @@ fn led_to(exhibits: &Exhibits<'_>, spot: &StepSpot) -> Option<Seq> {
 /// The messages of an operation that arrive before it ends. Those of replicas that play no part in the evidence are
 /// left out.
 fn messages_of(exhibits: &Exhibits<'_>, op: OpId, drawn: &[Seq]) -> Vec<Seq> {
-    let now = exhibits.now;
-    let Some(facts) = now.index.op(op) else {
+    let moment = exhibits.moment;
+    let Some(facts) = moment.index.requests.get(op) else {
         return Vec::new();
     };
-    let (at, write) = (exhibits.violation.at, now.write_of(op));
-    let end = facts.ended.map_or(at, |(ended, _)| ended);
-    let during = now.run.records().iter().take(end.index());
+    let (at, write) = (exhibits.violation.at, moment.write_of(op));
+    let end = facts.end.map_or(at, |end| end.seq);
+    let during = moment.run.records().iter().take(end.index());
     let arrivals = (during.skip(facts.invoked.index())).filter(|it| it.kind == Kind::Delivered);
-    let mut own: Vec<_> = arrivals.filter_map(|it| now.message(it.cause?)).collect();
+    let mut own: Vec<_> = arrivals
+        .filter_map(|it| moment.message(it.cause?))
+        .collect();
     own.retain(|(_, message)| message.carries.op == Some(op));
 
     let mut parts = vec![Place::Client(op.client)];

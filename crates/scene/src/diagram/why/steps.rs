@@ -1,15 +1,17 @@
 //! The steps of a violation: a short sentence for each record of its evidence that says something new.
 
+use narration::Wording;
+use narration::phrases::events;
+use narration::quantity::{listed, timestamp};
 use replication::primitives::ids::{Change, NodeId, Place, Value, WriteId};
 use replication::primitives::ordered::sort_by_key;
 use replication::promise::Promise;
 use replication::trace::{Action, Kept, Kind, Outcome, Record, Seq};
+use run_index::Delivery;
 use text::{tr, trn};
 
-use super::evidence::{Delivery, Exhibits};
+use super::evidence::Exhibits;
 use crate::diagram::light::place;
-use crate::phrases::events;
-use crate::quantity::{listed, moment};
 
 /// A step, and where it happens.
 pub(super) struct PlacedStep {
@@ -82,13 +84,13 @@ pub(super) fn of(exhibits: &Exhibits<'_>) -> Vec<PlacedStep> {
 /// Where a record happens. What happens to the whole cluster is shown at a replica that suffers from it.
 fn place_of(exhibits: &Exhibits<'_>, record: &Record) -> Place {
     let blamed = exhibits.focus.nodes.first().copied();
-    place(exhibits.now, record).unwrap_or(Place::Node(blamed.unwrap_or(NodeId(0))))
+    place(exhibits.moment, record).unwrap_or(Place::Node(blamed.unwrap_or(NodeId(0))))
 }
 
 fn sentence(exhibits: &Exhibits<'_>, spots: &[StepSpot], happening: Happening) -> String {
     let mut names: Vec<&str> = spots
         .iter()
-        .map(|it| exhibits.now.place(it.place))
+        .map(|it| exhibits.moment.place_name(it.place))
         .collect();
     names.dedup();
     let who = listed(&names);
@@ -113,8 +115,8 @@ fn sentence(exhibits: &Exhibits<'_>, spots: &[StepSpot], happening: Happening) -
 
 /// What a record says; `None` if another step says it too.
 fn happening(exhibits: &Exhibits<'_>, record: &Record) -> Option<Happening> {
-    let now = exhibits.now;
-    let name = |node| now.names.node(node);
+    let moment = exhibits.moment;
+    let name = |node| moment.names.node(node);
     let words = |write| exhibits.write_words(write);
     let sentence = match record.kind {
         Kind::Invoked { .. } | Kind::Saw { .. } | Kind::Ended { .. } => {
@@ -122,7 +124,7 @@ fn happening(exhibits: &Exhibits<'_>, record: &Record) -> Option<Happening> {
         }
         Kind::Served { op, key, held, .. } => {
             return Some(Happening::Answers {
-                reader: now.names.client(op.client).to_owned(),
+                reader: moment.names.client(op.client).to_owned(),
                 value: exhibits.value_words(key, held.value),
             });
         }
@@ -156,7 +158,7 @@ fn happening(exhibits: &Exhibits<'_>, record: &Record) -> Option<Happening> {
             });
             let is_heard =
                 exhibits.has(|kind| matches!(*kind, Kind::Ended { op: it, .. } if it == op));
-            let (who, write) = (now.worker(node, op), words(write));
+            let (who, write) = (moment.coordinator_name(node, op), words(write));
             match (is_replaced, is_heard) {
                 (true, _) => tr!("{who}, the old leader, says “done” for {write}."),
                 (false, true) => return None,
@@ -220,21 +222,21 @@ fn happening(exhibits: &Exhibits<'_>, record: &Record) -> Option<Happening> {
         | Kind::Undelivered
         | Kind::Dropped
         | Kind::Delayed { .. } => return None,
-        _ => events::words(now, record.seq)?,
+        _ => events::words(moment, record.seq)?,
     };
     Some(Happening::Other(sentence))
 }
 
 /// What a client does, sees or hears.
 fn of_client(exhibits: &Exhibits<'_>, record: &Record) -> Option<String> {
-    let now = exhibits.now;
-    let who = now.names.client(record.kind.client()?);
+    let moment = exhibits.moment;
+    let who = moment.names.client(record.kind.client()?);
     Some(match record.kind {
         Kind::Invoked {
             action: Action::Write { write, key, change },
             ..
         } if !is_implied(exhibits, record, write, change) => match change {
-            Change::Set(Value::Absent) => tr!("{who} deletes {key}.", key = now.names.key(key)),
+            Change::Set(Value::Absent) => tr!("{who} deletes {key}.", key = moment.names.key(key)),
             _ => tr!("{who} writes {write}.", write = exhibits.write_words(write)),
         },
         Kind::Saw {
@@ -247,12 +249,15 @@ fn of_client(exhibits: &Exhibits<'_>, record: &Record) -> Option<String> {
                 matches!(*kind, Kind::Served { op: read, key: of, held: it, .. }
                     if (read, of, it) == (op, key, held))
             };
-            let (value, from) = (exhibits.value_words(key, held.value), now.names.node(from));
+            let (value, from) = (
+                exhibits.value_words(key, held.value),
+                moment.names.node(from),
+            );
             (!exhibits.has(is_served)).then(|| tr!("{who} sees {value}, from {from}."))?
         }
         Kind::Ended { op, outcome } => {
-            let Some(write) = now.write_of(op).map(|write| exhibits.write_words(write)) else {
-                return events::words(now, record.seq);
+            let Some(write) = moment.write_of(op).map(|write| exhibits.write_words(write)) else {
+                return events::words(moment, record.seq);
             };
             match outcome {
                 Outcome::Written { .. } => tr!("{who} hears “done” for {write}."),
@@ -269,7 +274,7 @@ fn of_client(exhibits: &Exhibits<'_>, record: &Record) -> Option<String> {
 fn is_implied(exhibits: &Exhibits<'_>, begins: &Record, write: WriteId, change: Change) -> bool {
     let is_answered = exhibits.has(|kind| match *kind {
         Kind::Ended { op, .. } | Kind::Acknowledged { op, .. } => {
-            exhibits.now.write_of(op) == Some(write)
+            exhibits.moment.write_of(op) == Some(write)
         }
         _ => false,
     });
@@ -283,7 +288,10 @@ fn is_implied(exhibits: &Exhibits<'_>, begins: &Record, write: WriteId, change: 
 
 /// A replica gets a write on its disk.
 fn stored(exhibits: &Exhibits<'_>, record: &Record, node: NodeId, write: WriteId) -> Happening {
-    let (who, words) = (exhibits.now.names.node(node), exhibits.write_words(write));
+    let (who, words) = (
+        exhibits.moment.names.node(node),
+        exhibits.write_words(write),
+    );
     let mut earlier = exhibits.records.iter().filter(|it| it.seq < record.seq);
     let there = earlier.rfind(|it| matches!(it.kind, Kind::Stored { node: at, .. } if at == node));
     let there = there.and_then(|there| match there.kind {
@@ -293,7 +301,7 @@ fn stored(exhibits: &Exhibits<'_>, record: &Record, node: NodeId, write: WriteId
     let there = there.filter(|_| exhibits.violation.promise == Promise::NoSilentOverwrite);
     // A replica that answers without a write has either lost it since, or does not show it yet.
     let mut later = (exhibits.records.iter()).filter(|it| it.seq > record.seq);
-    let next = later.find(|it| place(exhibits.now, it) == Some(Place::Node(node)));
+    let next = later.find(|it| place(exhibits.moment, it) == Some(Place::Node(node)));
     let hides = exhibits.missed == Some(write)
         && next.is_some_and(|next| matches!(next.kind, Kind::Served { .. }));
     Happening::Other(match (record.kind, there) {
@@ -317,7 +325,7 @@ fn stored(exhibits: &Exhibits<'_>, record: &Record, node: NodeId, write: WriteId
 
 fn keeps(exhibits: &Exhibits<'_>, node: NodeId, kept: WriteId, dropped: WriteId) -> String {
     let [kept, dropped] = [kept, dropped].map(|write| exhibits.write_words(write));
-    let who = exhibits.now.names.node(node);
+    let who = exhibits.moment.names.node(node);
     tr!("{who} keeps {kept}, and drops {dropped}.")
 }
 
@@ -327,10 +335,10 @@ fn end_of_message(
     sent: Seq,
     write: WriteId,
 ) -> Option<(StepSpot, Happening)> {
-    let now = exhibits.now;
-    let (sending, message) = now.message(sent)?;
-    let (delivery, at_us) = now.delivery(sending, &message);
-    let (write, to) = (exhibits.write_words(write), now.place(message.to));
+    let moment = exhibits.moment;
+    let (sending, message) = moment.message(sent)?;
+    let (delivery, at_us) = moment.delivery(sending, &message);
+    let (write, to) = (exhibits.write_words(write), moment.place_name(message.to));
     let mut lacking = exhibits.lacking();
     let needed = lacking.find(|(node, _)| Place::Node(*node) == message.to);
     let late_us = needed.and_then(|(_, needed)| at_us.checked_sub(needed.at.0));
@@ -341,7 +349,7 @@ fn end_of_message(
     };
     let sentence = match (delivery, late_us.filter(|us| *us > 0)) {
         (Delivery::Arrives, Some(us)) => {
-            let by = moment(us);
+            let by = timestamp(us);
             return Some((spot, Happening::GetsLate { write, by }));
         }
         (Delivery::Arrives, None) => tr!("{to} gets {write}."),

@@ -1,31 +1,32 @@
 //! What applications do: a hand-over on its way, a read with its own routing, a pool, and a stale value stored again.
 
+use narration::role_names::stage_name;
 use replication::primitives::ids::{ClientId, OpId, PartitionId, Place};
 use replication::promise::Promise;
 use replication::scenario::ReadPolicy;
 use replication::trace::{Action, Kind, MessageKind};
+use run_index::{Moment, SentHandover};
 use text::tr;
 
 use super::icons::Icon;
 use super::{Fate, Note, Piece};
-use crate::picture::geometry::{Curve, Point, Rect};
-use crate::picture::tone::Tone;
-use crate::query::moment::Moment;
-use crate::query::requests::handovers::Handed;
-use crate::query::story::role_names::stage_name;
+use crate::shapes::geometry::{Curve, Point, Rect};
+use crate::shapes::tone::Tone;
 use crate::stage::Context;
 use crate::stage::pen::Pen;
 use crate::stage::signs::Signs;
 use crate::stage::wires::arrows::arrow;
 
 /// For each client, the last hand-over that has left for it, until the client has gone on to another step.
-pub(in crate::stage) fn handovers(now: &Moment<'_>) -> Vec<Handed> {
-    let mut last: Vec<Handed> = Vec::new();
-    for plan in now.run.scenario().handovers() {
+pub(in crate::stage) fn handovers(moment: &Moment<'_>) -> Vec<SentHandover> {
+    let mut last: Vec<SentHandover> = Vec::new();
+    for plan in moment.run.scenario().handovers() {
         let is_past = |op: OpId| (plan.to.number + 1..OpId::SCRIPTED).contains(&op.number);
-        let handed = now.handed(plan).filter(|it| it.left.index() < now.happened);
+        let handed = moment
+            .handed(plan)
+            .filter(|it| it.left.index() < moment.happened);
         if let Some(handed) = handed
-            && !last_op(now, plan.to.client).is_some_and(|(op, _)| is_past(op))
+            && !last_op(moment, plan.to.client).is_some_and(|(op, _)| is_past(op))
         {
             last.retain(|other| other.plan.to.client != plan.to.client);
             last.push(handed);
@@ -37,7 +38,7 @@ pub(in crate::stage) fn handovers(now: &Moment<'_>) -> Vec<Handed> {
 /// Draws each hand-over as an arrow from one person to the other, with an envelope on its way.
 pub(in crate::stage) fn draw_handovers(
     context: &Context<'_>,
-    handovers: &[Handed],
+    handovers: &[SentHandover],
     ground: &mut Pen<'_>,
     signs: &mut Signs<'_>,
 ) {
@@ -48,12 +49,12 @@ pub(in crate::stage) fn draw_handovers(
         ground.path(&format!("handover tether {tone}"), curve.path());
         arrow(signs, tone, curve, 0.96);
         // Notes keep clear of the whole way, so that they stay where they are while the envelope moves.
-        let side = 2.2 * layout.metrics.chip_r;
+        let side = 2.2 * layout.sizes.chip_r;
         for step in 0..=16 {
             signs.reserve(Rect::around(curve.at(f64::from(step) / 16.0), side, side));
         }
         let (passed_us, whole_us) = (
-            context.now.now_us.saturating_sub(handed.left_us),
+            context.moment.now_us.saturating_sub(handed.left_us),
             handed.arrives_us - handed.left_us,
         );
         if passed_us < whole_us {
@@ -91,30 +92,35 @@ fn way(from: Rect, to: Rect, stage: Rect) -> Curve {
 }
 
 /// The notes of a client.
-pub(super) fn of_client(now: &Moment<'_>, client: ClientId, handovers: &[Handed]) -> Vec<Note> {
+pub(super) fn of_client(
+    moment: &Moment<'_>,
+    client: ClientId,
+    handovers: &[SentHandover],
+) -> Vec<Note> {
     let mut all = handovers.iter();
     let handed = all.find(|handed| handed.plan.to.client == client);
     let all = [
-        stale_refill(now, client),
-        pool(now, client),
-        handed.map(|handed| taken_over(now, handed)),
-        own_routing(now, client),
+        stale_refill(moment, client),
+        pool(moment, client),
+        handed.map(|handed| taken_over(moment, handed)),
+        own_routing(moment, client),
     ];
     all.into_iter().flatten().collect()
 }
 
-fn last_op(now: &Moment<'_>, client: ClientId) -> Option<(OpId, Action)> {
-    match now.record(now.last_op(client)?.invoked)?.kind {
+fn last_op(moment: &Moment<'_>, client: ClientId) -> Option<(OpId, Action)> {
+    match moment.record(moment.last_op(client)?.invoked)?.kind {
         Kind::Invoked { op, action } => Some((op, action)),
         _ => None,
     }
 }
 
-fn taken_over(now: &Moment<'_>, handed: &Handed) -> Note {
-    let giver = now.names.client(handed.plan.from.client);
-    let long = match now.now_us < handed.arrives_us {
-        true => tr!("waits for {giver}"),
-        false => tr!("heard from {giver}"),
+fn taken_over(moment: &Moment<'_>, handed: &SentHandover) -> Note {
+    let giver = moment.names.client(handed.plan.from.client);
+    let long = if moment.now_us < handed.arrives_us {
+        tr!("waits for {giver}")
+    } else {
+        tr!("heard from {giver}")
     };
     let note = Note::new(
         "handover",
@@ -125,20 +131,20 @@ fn taken_over(now: &Moment<'_>, handed: &Handed) -> Note {
         ],
     );
     let note = note.since_us(handed.left_us);
-    match handed.plan.carries_token {
-        true => note
-            .icon(Icon::Token)
-            .said(tr!("{heard}, with the token", heard = long)),
-        false => note.said(long),
+    if handed.plan.carries_token {
+        note.icon(Icon::Token)
+            .said(tr!("{heard}, with the token", heard = long))
+    } else {
+        note.said(long)
     }
 }
 
-fn own_routing(now: &Moment<'_>, client: ClientId) -> Option<Note> {
-    let (op, Action::Read { .. }) = last_op(now, client)? else {
+fn own_routing(moment: &Moment<'_>, client: ClientId) -> Option<Note> {
+    let (op, Action::Read { .. }) = last_op(moment, client)? else {
         return None;
     };
-    let whom = match now.run.scenario().own_read_policy(op)? {
-        ReadPolicy::Leader if !now.is_leaderless() => tr!("leader only"),
+    let whom = match moment.run.scenario().own_read_policy(op)? {
+        ReadPolicy::Leader if !moment.is_leaderless() => tr!("leader only"),
         ReadPolicy::Leader | ReadPolicy::Any => tr!("any copy"),
         ReadPolicy::Sticky => tr!("the same copy"),
         ReadPolicy::Nearest => tr!("nearest copy"),
@@ -152,29 +158,32 @@ fn own_routing(now: &Moment<'_>, client: ClientId) -> Option<Note> {
 }
 
 /// Where a pool has sent its last write.
-fn pool(now: &Moment<'_>, client: ClientId) -> Option<Note> {
-    now.run.scenario().pool(client)?;
-    let (node, partition) = now.recent().find_map(|record| match record.kind {
-        Kind::Sent {
-            from,
-            to: Place::Node(node),
-            message: MessageKind::Write,
-            carries,
-            ..
-        } if from == Place::Client(client) => Some((node, carries.partition)),
-        _ => None,
-    })?;
-    let leader = now.leader(partition.unwrap_or(PartitionId(0)));
-    let replica = &stage_name(now, node);
-    let (tone, short) = match leader.is_some_and(|(leader, _)| leader != node) {
-        true => (
+fn pool(moment: &Moment<'_>, client: ClientId) -> Option<Note> {
+    moment.run.scenario().pool(client)?;
+    let (node, partition) = moment
+        .recent_records()
+        .find_map(|record| match record.kind {
+            Kind::Sent {
+                from,
+                to: Place::Node(node),
+                message: MessageKind::Write,
+                carries,
+                ..
+            } if from == Place::Client(client) => Some((node, carries.partition)),
+            _ => None,
+        })?;
+    let leader = moment.leader(partition.unwrap_or(PartitionId(0)));
+    let replica = &stage_name(moment, node);
+    let (tone, short) = if leader.is_some_and(|(leader, _)| leader != node) {
+        (
             Tone::Warn,
             tr!(context: "a pool of connections", "still on {replica}"),
-        ),
-        false => (
+        )
+    } else {
+        (
             Tone::Client,
             tr!(context: "a pool of connections", "on {replica}"),
-        ),
+        )
     };
     let long = tr!(context: "a pool of connections", "pool {on_replica}", on_replica = short);
     let note = Note::new("pool", tone, &[&long, &short]);
@@ -182,18 +191,18 @@ fn pool(now: &Moment<'_>, client: ClientId) -> Option<Note> {
 }
 
 /// A stale value that the client has stored, until a later write replaces it.
-fn stale_refill(now: &Moment<'_>, client: ClientId) -> Option<Note> {
-    let violations = now.run.violations().iter().rev();
+fn stale_refill(moment: &Moment<'_>, client: ClientId) -> Option<Note> {
+    let violations = moment.run.violations().iter().rev();
     let mut so_far = violations
-        .filter(|it| it.promise == Promise::NoStaleRefill && it.at.index() < now.happened);
-    let write = so_far.find_map(|violation| match now.record(violation.at)?.kind {
-        Kind::Ended { op, .. } if op.client == client => now.write_of(op),
+        .filter(|it| it.promise == Promise::NoStaleRefill && it.at.index() < moment.happened);
+    let write = so_far.find_map(|violation| match moment.record(violation.at)?.kind {
+        Kind::Ended { op, .. } if op.client == client => moment.write_of(op),
         _ => None,
     })?;
-    let key = now.index.write(write)?.key;
-    let newest = now.index.newest_acked(key, now.happened)?;
+    let key = moment.index.writes.get(write)?.key;
+    let newest = moment.index.acks.newest(key, moment.happened)?;
     let stays = newest.write == write;
-    let key = now.names.key(key);
+    let key = moment.names.key(key);
     let long = tr!("stale, and stays in {key}");
     let note = Note::new(
         "refill",
@@ -206,8 +215,8 @@ fn stale_refill(now: &Moment<'_>, client: ClientId) -> Option<Note> {
     );
     let note = note
         .icon(Icon::Again)
-        .since(now.record(newest.seq))
-        .with(Piece::of(now, write, Fate::Kept));
+        .since(moment.record(newest.seq))
+        .with(Piece::of(moment, write, Fate::Kept));
     stays.then(|| {
         note.said(tr!("has stored a value that is stale, and stays in {key}"))
             .verdict()

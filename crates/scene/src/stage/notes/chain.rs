@@ -2,29 +2,29 @@
 
 use replication::primitives::ids::{NodeId, Place};
 use replication::run::NodeView;
+use run_index::Moment;
 use text::tr;
 
 use super::Note;
-use crate::picture::tone::Tone;
-use crate::query::moment::Moment;
+use crate::shapes::tone::Tone;
 use crate::stage::picture::Wire;
 use crate::stage::signs::Signs;
 use crate::stage::wires::arrows::arrow;
 
-fn links(now: &Moment<'_>) -> Vec<(Place, Place)> {
-    let members = now.chain(now.happened).unwrap_or_default();
+fn links(moment: &Moment<'_>) -> Vec<(Place, Place)> {
+    let members = moment.chain(moment.happened).unwrap_or_default();
     let link = |pair: &[NodeId]| (Place::Node(pair[0]), Place::Node(pair[1]));
     members.windows(2).map(link).collect()
 }
 
 /// The wires that are always there. `None` if the replicas form no chain.
-pub(in crate::stage) fn wires(now: &Moment<'_>) -> Option<Vec<(Place, Place)>> {
-    now.run.scenario().is_chain().then(|| links(now))
+pub(in crate::stage) fn wires(moment: &Moment<'_>) -> Option<Vec<(Place, Place)>> {
+    moment.run.scenario().is_chain().then(|| links(moment))
 }
 
 /// Draws an arrow on each link, towards the tail.
-pub(in crate::stage) fn draw_arrows(now: &Moment<'_>, wires: &[Wire], signs: &mut Signs<'_>) {
-    let links = links(now);
+pub(in crate::stage) fn draw_arrows(moment: &Moment<'_>, wires: &[Wire], signs: &mut Signs<'_>) {
+    let links = links(moment);
     for wire in wires {
         if links.contains(&(wire.from, wire.to)) {
             arrow(signs, "t-ink", wire.curve, 0.8);
@@ -34,8 +34,10 @@ pub(in crate::stage) fn draw_arrows(now: &Moment<'_>, wires: &[Wire], signs: &mu
     }
 }
 
-pub(super) fn note(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
-    let members = now.chain(now.happened).filter(|_| !node.logs.is_empty())?;
+pub(super) fn note(moment: &Moment<'_>, node: &NodeView) -> Option<Note> {
+    let members = moment
+        .chain(moment.happened)
+        .filter(|_| !node.logs.is_empty())?;
     let is = |end: Option<&NodeId>| end == Some(&node.id);
     let (tone, wordings, said): (_, &[&str], _) = match (is(members.first()), is(members.last())) {
         (true, true) => (

@@ -1,16 +1,18 @@
 //! Two writes meet at a copy: both values, the rule that chooses, what the rule looks at, and the loser struck out.
 
+use narration::quantity::decimal;
+use narration::{VectorWording, Wording};
 use replication::primitives::ids::{Change, KeyId, NodeId, Value, Version, WriteId};
 use replication::run::NodeView;
 use replication::trace::{Kept, Kind, Record};
+use run_index::Moment;
 use text::{tr, trn};
 
 use super::icons::Icon;
 use super::timers::reading;
 use super::{Fate, Note, Piece};
-use crate::picture::tone::Tone;
-use crate::quantity::decimal;
-use crate::query::moment::Moment;
+use crate::appearance::Appearance;
+use crate::shapes::tone::Tone;
 
 /// The most items of a merged set that are listed.
 const ITEMS_MAX: usize = 5;
@@ -30,7 +32,7 @@ struct Meeting {
 }
 
 impl Meeting {
-    fn of(now: &Moment<'_>, record: &Record) -> Option<Meeting> {
+    fn of(moment: &Moment<'_>, record: &Record) -> Option<Meeting> {
         match record.kind {
             Kind::Conflict {
                 node,
@@ -55,7 +57,7 @@ impl Meeting {
                 newest: false,
                 ..
             } => {
-                let there = now.nodes()[usize::from(node.0)]
+                let there = moment.nodes()[usize::from(node.0)]
                     .held
                     .get(usize::from(key.0))?
                     .write?;
@@ -66,7 +68,7 @@ impl Meeting {
                     there,
                     came,
                     kept: Kept::There,
-                    is_conflict: overlap(now, there, came),
+                    is_conflict: overlap(moment, there, came),
                 })
             }
             _ => None,
@@ -75,24 +77,30 @@ impl Meeting {
 }
 
 /// Whether each of two writes began before the other one had ended.
-fn overlap(now: &Moment<'_>, one: WriteId, other: WriteId) -> bool {
-    let facts = |write| now.index.op(now.index.write(write)?.op);
+fn overlap(moment: &Moment<'_>, one: WriteId, other: WriteId) -> bool {
+    let facts = |write| {
+        moment
+            .index
+            .requests
+            .get(moment.index.writes.get(write)?.op)
+    };
     let began_during = |one, other| {
         let both = facts(one).zip(facts(other));
-        both.is_some_and(|(one, other)| other.ended.is_none_or(|(ended, _)| one.invoked < ended))
+        both.is_some_and(|(one, other)| other.end.is_none_or(|end| one.invoked < end.seq))
     };
     began_during(one, other) && began_during(other, one)
 }
 
 /// The last meeting of two writes, if it was at this node.
-pub(super) fn note(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
-    if !now.is_leaderless() && !now.has_many_leaders() {
+pub(super) fn note(moment: &Moment<'_>, node: &NodeView) -> Option<Note> {
+    if !moment.is_leaderless() && !moment.is_multi_leader() {
         return None;
     }
     // A conflict tells more than the late copies of its loser that follow it.
     let meetings = || {
-        now.since_last_write()
-            .filter_map(|record| Meeting::of(now, record))
+        moment
+            .since_last_write()
+            .filter_map(|record| Meeting::of(moment, record))
     };
     let last = meetings()
         .find(|it| it.is_conflict)
@@ -118,24 +126,25 @@ pub(super) fn note(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
     } else {
         [there, came]
     };
-    let stamps = [there, came].map(|write| match version(now, write) {
+    let stamps = [there, came].map(|write| match version(moment, write) {
         Some(Version::Stamp { at_us, .. }) => Some(at_us),
         _ => None,
     });
     let is_close = stamps[0] != stamps[1] && stamps[0].map(reading) == stamps[1].map(reading);
     let row = |write, fate| {
-        let mut row = vec![Piece::of(now, write, fate)];
-        row.extend(
-            version(now, write).map_or(Vec::new(), |it| grounds(now, it, write == came, is_close)),
-        );
+        let mut row = vec![Piece::of(moment, write, fate)];
+        row.extend(version(moment, write).map_or(Vec::new(), |it| {
+            grounds(moment, it, write == came, is_close)
+        }));
         row
     };
-    let siblings = Moment::all_held(&node.held, &node.siblings, key).filter_map(|held| held.write);
+    let siblings =
+        Moment::values_with_siblings(&node.held, &node.siblings, key).filter_map(|held| held.write);
     let siblings: Vec<WriteId> = siblings.collect();
-    let (one, other) = (now.number(first), now.number(second));
+    let (one, other) = (moment.write_number(first), moment.write_number(second));
     let (tone, wordings, rows, said) = match kept {
         Kept::There | Kept::Came => {
-            let [won, lost] = [first, second].map(|write| version(now, write));
+            let [won, lost] = [first, second].map(|write| version(moment, write));
             let hashes = [won, lost].map(|it| it.and_then(Version::revision_hash));
             let is_tie = won.and_then(Version::edits) == lost.and_then(Version::edits);
             let wordings = match won {
@@ -184,7 +193,7 @@ pub(super) fn note(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
         }
         Kept::Refused => {
             let rows = [(first, Fate::Kept), (second, Fate::Lost)]
-                .map(|(write, fate)| vec![Piece::of(now, write, fate)]);
+                .map(|(write, fate)| vec![Piece::of(moment, write, fate)]);
             let wordings = [
                 tr!("conflict: the second is refused"),
                 tr!(context: "a request", "refused"),
@@ -199,7 +208,7 @@ pub(super) fn note(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
         Kept::Both if siblings.len() >= PILE_MIN => {
             let count = siblings.len();
             let size = trn!(count, "{count} sibling", "{count} siblings");
-            let rows = pile(now, &siblings);
+            let rows = pile(moment, &siblings);
             let wordings = [tr!("siblings pile up"), tr!("siblings")];
             (
                 Tone::Bad,
@@ -219,7 +228,7 @@ pub(super) fn note(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
             )
         }
         Kept::Merged => {
-            let rows = merged(now, node, key, [first, second]);
+            let rows = merged(moment, node, key, [first, second]);
             (
                 Tone::Ok,
                 [
@@ -243,60 +252,72 @@ pub(super) fn note(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
 }
 
 /// A line for each of the last siblings, and how many there are in all.
-fn pile(now: &Moment<'_>, siblings: &[WriteId]) -> Vec<Vec<Piece>> {
+fn pile(moment: &Moment<'_>, siblings: &[WriteId]) -> Vec<Vec<Piece>> {
     let last = siblings.iter().rev().take(PILE_MIN);
-    let lines = last.map(|write| vec![Piece::of(now, *write, Fate::Kept)]);
+    let lines = last.map(|write| vec![Piece::of(moment, *write, Fate::Kept)]);
     let all = vec![Piece::Words(tr!("{count} in all", count = siblings.len()))];
     lines.chain([all]).collect()
 }
 
 /// Both changes, and the value that they make. A long set has a line for each item.
-fn merged(now: &Moment<'_>, node: &NodeView, key: KeyId, writes: [WriteId; 2]) -> Vec<Vec<Piece>> {
+fn merged(
+    moment: &Moment<'_>,
+    node: &NodeView,
+    key: KeyId,
+    writes: [WriteId; 2],
+) -> Vec<Vec<Piece>> {
     let held = node.held[usize::from(key.0)];
-    let changes =
-        writes.map(|write| Piece::Value(now.requested(write), Some(now.hue(write)), Fate::Kept));
-    if now.is_counted(held.value)
+    let changes = writes.map(|write| {
+        Piece::Value(
+            moment.request_label(write),
+            Some(moment.hue(write)),
+            Fate::Kept,
+        )
+    });
+    if moment.is_too_long_to_list(held.value)
         && let Value::Set(items) = held.value
     {
-        let mut names: Vec<&str> = items.iter().map(|item| now.item(item)).collect();
+        let mut names: Vec<&str> = items.iter().map(|item| moment.item_name(item)).collect();
         names.sort_unstable();
         let line = |name: &str| {
             let mut brought = writes.into_iter().filter(|write| {
-                let change = now.index.write(*write).map(|facts| facts.change);
-                matches!(change, Some(Change::Insert(item)) if now.item(item) == name)
+                let change = moment.index.writes.get(*write).map(|facts| facts.change);
+                matches!(change, Some(Change::Insert(item)) if moment.item_name(item) == name)
             });
             vec![match brought.next() {
-                Some(write) => Piece::Value(name.to_owned(), Some(now.hue(write)), Fate::Kept),
+                Some(write) => Piece::Value(name.to_owned(), Some(moment.hue(write)), Fate::Kept),
                 None => Piece::Words(name.to_owned()),
             }]
         };
         return names.into_iter().take(ITEMS_MAX).map(line).collect();
     }
-    let hue = held.write.map(|write| now.hue(write));
-    let result = Piece::Value(now.shown(key, held.value), hue, Fate::Kept);
+    let hue = held.write.map(|write| moment.hue(write));
+    let result = Piece::Value(moment.value_label(key, held.value), hue, Fate::Kept);
     // A sum begins with what the counter is without the two changes.
     let first = writes.iter().try_fold(held.value, |sum, write| {
-        match (sum, now.index.write(*write)?.change) {
+        match (sum, moment.index.writes.get(*write)?.change) {
             (Value::Number(sum), Change::Add(by)) => sum.checked_sub(by).map(Value::Number),
             _ => None,
         }
     });
-    let first = first.map(|value| Piece::Words(now.shown(key, value)));
+    let first = first.map(|value| Piece::Words(moment.value_label(key, value)));
     vec![
         first.into_iter().chain(changes).collect(),
         vec![Piece::Words("=".to_owned()), result],
     ]
 }
 
-fn version(now: &Moment<'_>, of: WriteId) -> Option<Version> {
-    now.recent().find_map(|record| match record.kind {
-        Kind::Stored { write, version, .. } if write == of => Some(version),
-        _ => None,
-    })
+fn version(moment: &Moment<'_>, of: WriteId) -> Option<Version> {
+    moment
+        .recent_records()
+        .find_map(|record| match record.kind {
+            Kind::Stored { write, version, .. } if write == of => Some(version),
+            _ => None,
+        })
 }
 
 /// What the rule looks at: the order of arrival, a timestamp, a count of edits or a version vector.
-fn grounds(now: &Moment<'_>, version: Version, came_last: bool, is_close: bool) -> Vec<Piece> {
+fn grounds(moment: &Moment<'_>, version: Version, came_last: bool, is_close: bool) -> Vec<Piece> {
     match version {
         _ if version.wins_by_arrival() => {
             let place = if came_last {
@@ -330,7 +351,7 @@ fn grounds(now: &Moment<'_>, version: Version, came_last: bool, is_close: bool) 
             vec![Piece::Icon(Icon::Pencil), Piece::Words(words)]
         }
         Version::Dotted { .. } | Version::Log(_) => {
-            Vec::from_iter(now.version_vector(version).map(Piece::Words))
+            Vec::from_iter(moment.version_vector_text(version).map(Piece::Words))
         }
     }
 }

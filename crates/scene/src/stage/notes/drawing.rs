@@ -2,10 +2,10 @@
 
 use super::icons::{Icon, arc};
 use super::{Fate, Note, Piece};
-use crate::picture::geometry::{Rect, path};
-use crate::picture::label::{Face, TextAnchor, width};
-use crate::picture::shape::Shape;
-use crate::query::story::values::class_of;
+use crate::appearance::hue_class_or_grey;
+use crate::shapes::geometry::{Rect, path};
+use crate::shapes::label::{Face, TextAnchor, width};
+use crate::shapes::shape::Shape;
 use crate::stage::pen::{Pen, Style, classes, slack};
 use crate::stage::signs::{Signs, Wish};
 
@@ -17,8 +17,8 @@ pub(super) fn place(
     wish: &Wish<'_>,
     signs: &mut Signs<'_>,
 ) -> Vec<Shape> {
-    let mut pen = Pen::new(signs.pen.m);
-    let m = pen.m;
+    let mut pen = Pen::new(signs.pen.sizes);
+    let m = pen.sizes;
     let fonts = &[m.name, m.small][usize::from(m.scale < 1.0 || !is_written)..];
     let mut cards = Vec::new();
     for lines in forms(note, is_written) {
@@ -143,7 +143,7 @@ impl Piece {
                 pen.text(style, at, TextAnchor::Start, words);
             }
             Piece::Value(text, hue, fate) => {
-                let (hue, pill) = (class_of(*hue), at.inset(0.0, 0.12 * size));
+                let (hue, pill) = (hue_class_or_grey(*hue), at.inset(0.0, 0.12 * size));
                 let (body, ink) = match fate {
                     Fate::Kept => ("pill", "on-hue"),
                     Fate::Awaited => ("pill hollow", "in-hue"),

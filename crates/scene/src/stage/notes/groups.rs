@@ -1,20 +1,19 @@
 //! A node's part in a group: who leads and why, the in-sync set, partitions, the hub of a star, and a key's home.
 
+use narration::quantity::listed;
+use narration::role_names::stage_name;
 use replication::primitives::ids::{KeyId, PartitionId, Place};
 use replication::run::{NodeView, Role};
 use replication::scenario::{Ack, Promotion, Topology, WritePolicy};
 use replication::trace::{DetailKind, Kind, MessageKind};
+use run_index::{FailoverOutcome, FailoverPhase, Moment};
 use text::{tr, trn};
 
 use super::icons::Icon;
 use super::{Note, Piece};
-use crate::picture::geometry::{Point, Rect};
-use crate::picture::shape::Shape;
-use crate::picture::tone::Tone;
-use crate::quantity::listed;
-use crate::query::moment::Moment;
-use crate::query::replicas::failover::{FailoverOutcome, FailoverPhase};
-use crate::query::story::role_names::stage_name;
+use crate::shapes::geometry::{Point, Rect};
+use crate::shapes::shape::Shape;
+use crate::shapes::tone::Tone;
 use crate::stage::Context;
 use crate::stage::pen::Pen;
 use crate::stage::picture::Actor;
@@ -24,21 +23,21 @@ use crate::stage::signs::{Price, Signs, Urgency, Wish};
 const PARTITIONS_MAX: usize = 4;
 
 /// The notes on a node's part in replication, the most urgent first.
-pub(super) fn notes(now: &Moment<'_>, node: &NodeView) -> Vec<Note> {
-    let mut all = Vec::from_iter(hub(now, node));
+pub(super) fn notes(moment: &Moment<'_>, node: &NodeView) -> Vec<Note> {
+    let mut all = Vec::from_iter(hub(moment, node));
     if !node.up {
         return all;
     }
-    all.extend(refusal(now, node));
-    if now.is_deposed(node) {
+    all.extend(refusal(moment, node));
+    if moment.is_deposed(node) {
         all.push(Note::new("deposed", Tone::Warn, &[tr!("old leader")]).object());
     } else if node.role == Role::Candidate {
-        all.push(votes(now, node).object());
-    } else if now.is_leader(node.id) {
-        all.extend(promoted(now, node));
-        all.extend(partitions(now, node));
-        all.extend(home(now, node));
-        if now.has_many_leaders() && node.logs.iter().any(|log| log.role == Role::Leader) {
+        all.push(votes(moment, node).object());
+    } else if moment.is_leader(node.id) {
+        all.extend(promoted(moment, node));
+        all.extend(partitions(moment, node));
+        all.extend(home(moment, node));
+        if moment.is_multi_leader() && node.logs.iter().any(|log| log.role == Role::Leader) {
             all.push(
                 Note::new(
                     "order",
@@ -57,33 +56,36 @@ pub(super) fn notes(now: &Moment<'_>, node: &NodeView) -> Vec<Note> {
 
 /// The ballots of a candidate or of the new leader, in the step of a failover that is about them.
 pub(super) fn in_failover(context: &Context<'_>, node: &NodeView) -> Option<Note> {
-    let (now, step) = (context.now, context.failover.as_ref()?);
+    let (moment, step) = (context.moment, context.failover.as_ref()?);
     let note = match (step.phase, step.outcome) {
         _ if !node.up => return None,
         (FailoverPhase::Election, FailoverOutcome::NoLeader { voters })
-            if node.id == step.initiator && now.structure.promotion == Promotion::Majority =>
+            if node.id == step.initiator && moment.structure.promotion == Promotion::Majority =>
         {
             let note = Note::new("votes", Tone::Leader, &[tr!("asks for votes")]);
-            let ballots = (0..now.structure.majority()).map(|place| Piece::Ballot(place < voters));
-            (voters < now.structure.majority()).then(|| ballots.fold(note, Note::with))?
+            let ballots =
+                (0..moment.structure.majority()).map(|place| Piece::Ballot(place < voters));
+            (voters < moment.structure.majority()).then(|| ballots.fold(note, Note::with))?
         }
-        (FailoverPhase::Election, _) if node.role == Role::Candidate => votes(now, node),
-        (FailoverPhase::Redirect, _) if now.is_leader(node.id) => promoted(now, node)?,
+        (FailoverPhase::Election, _) if node.role == Role::Candidate => votes(moment, node),
+        (FailoverPhase::Redirect, _) if moment.is_leader(node.id) => promoted(moment, node)?,
         _ => return None,
     };
     Some(note.object().since_us(step.span_us.start))
 }
 
 /// A place for each vote that a candidate needs. It has its own from the start.
-fn votes(now: &Moment<'_>, node: &NodeView) -> Note {
+fn votes(moment: &Moment<'_>, node: &NodeView) -> Note {
     let began = |kind: &Kind| matches!(kind, Kind::Suspected { node: of, .. } if *of == node.id);
-    let since = now.recent().take_while(|record| !began(&record.kind));
-    let votes = since.filter_map(|record| now.delivered(record));
+    let since = moment
+        .recent_records()
+        .take_while(|record| !began(&record.kind));
+    let votes = since.filter_map(|record| moment.delivered(record));
     let votes =
         votes.filter(|(_, it)| it.kind == MessageKind::Vote && it.to == Place::Node(node.id));
     let have = 1 + votes.count();
     let places =
-        (0..=usize::from(now.structure.nodes / 2)).map(|place| Piece::Ballot(place < have));
+        (0..=usize::from(moment.structure.nodes / 2)).map(|place| Piece::Ballot(place < have));
     places.fold(
         Note::new(
             "votes",
@@ -93,14 +95,14 @@ fn votes(now: &Moment<'_>, node: &NodeView) -> Note {
                 tr!(context: "a replica in an election", "candidate"),
             ],
         )
-        .since(now.recent().find(|record| began(&record.kind))),
+        .since(moment.recent_records().find(|record| began(&record.kind))),
         Note::with,
     )
 }
 
 /// A replica that has refused a vote, until somebody leads or another election begins.
-fn refusal(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
-    let mut details = now.details_until(now.now_us).iter().rev();
+fn refusal(moment: &Moment<'_>, node: &NodeView) -> Option<Note> {
+    let mut details = moment.details_until(moment.now_us).iter().rev();
     let (at, candidate) = details.find_map(|detail| match detail.kind {
         DetailKind::VoteRefused {
             node: of,
@@ -109,13 +111,13 @@ fn refusal(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
         } if of == node.id => Some((detail.at, candidate)),
         _ => None,
     })?;
-    let is_over = now.last_turn(|kind| {
+    let is_over = moment.last_state_change(|kind| {
         matches!(
             kind,
             Kind::Promoted { .. } | Kind::Suspected { .. } | Kind::Healed { .. }
         )
     });
-    let name = stage_name(now, candidate);
+    let name = stage_name(moment, candidate);
     let wordings = [
         &*tr!("no vote: {name}’s log is older"),
         tr!("gives no vote"),
@@ -129,32 +131,36 @@ fn refusal(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
 }
 
 /// Whether a leader was its own predecessor, with a restart in between.
-fn has_led_before(now: &Moment<'_>, node: &NodeView) -> bool {
-    let mut steps = now.turns().rev().filter_map(|record| match record.kind {
-        Kind::Promoted {
-            node,
-            partition: PartitionId(0),
-            ..
-        } => Some((node, true)),
-        Kind::Restarted { node: it } if it == node.id => Some((it, false)),
-        _ => None,
-    });
+fn has_led_before(moment: &Moment<'_>, node: &NodeView) -> bool {
+    let mut steps = moment
+        .state_changes()
+        .rev()
+        .filter_map(|record| match record.kind {
+            Kind::Promoted {
+                node,
+                partition: PartitionId(0),
+                ..
+            } => Some((node, true)),
+            Kind::Restarted { node: it } if it == node.id => Some((it, false)),
+            _ => None,
+        });
     [true, false, true]
         .into_iter()
         .all(|leads| steps.next() == Some((node.id, leads)))
 }
 
 /// How a follower has become the leader. This stays until it has said "done" for the first time.
-fn promoted(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
-    let epoch = now.log_of(node, PartitionId(0))?.epoch;
-    let has_served = now
+fn promoted(moment: &Moment<'_>, node: &NodeView) -> Option<Note> {
+    let epoch = moment.log_of(node, PartitionId(0))?.epoch;
+    let has_served = moment
         .index
-        .last_acked(now.happened)
+        .acks
+        .newest_of_any_key(moment.happened)
         .is_some_and(|acked| acked.by == node.id);
-    let is_ordered = now
-        .last_turn(|kind| matches!(kind, Kind::Ordered { .. }))
+    let is_ordered = moment
+        .last_state_change(|kind| matches!(kind, Kind::Ordered { .. }))
         .is_some();
-    if now.structure.managers > 0 && !is_ordered && has_led_before(now, node) {
+    if moment.structure.managers > 0 && !is_ordered && has_led_before(moment, node) {
         let is_new = |kind: &Kind| matches!(kind, Kind::Restarted { node: it } if *it == node.id);
         let note = Note::new(
             "restart",
@@ -164,15 +170,15 @@ fn promoted(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
         let note = note
             .icon(Icon::Again)
             .said(tr!("it has restarted, and still leads"));
-        return now
+        return moment
             .since_last_write()
             .find(|record| is_new(&record.kind))
             .map(|record| note.since(record));
     }
-    if epoch < 2 || has_served || is_ordered || now.has_many_leaders() {
+    if epoch < 2 || has_served || is_ordered || moment.is_multi_leader() {
         return None;
     }
-    let note = match now.structure.promotion {
+    let note = match moment.structure.promotion {
         Promotion::Reachable => Note::new(
             "votes",
             Tone::Leader,
@@ -182,7 +188,7 @@ fn promoted(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
             ],
         ),
         Promotion::Majority => {
-            let votes = (0..=now.structure.nodes / 2).map(|_| Piece::Ballot(true));
+            let votes = (0..=moment.structure.nodes / 2).map(|_| Piece::Ballot(true));
             votes.fold(
                 Note::new(
                     "votes",
@@ -195,23 +201,23 @@ fn promoted(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
     };
     Some(
         note.read_out()
-            .since(now.last_turn(|kind| matches!(kind, Kind::Promoted { .. }))),
+            .since(moment.last_state_change(|kind| matches!(kind, Kind::Promoted { .. }))),
     )
 }
 
 /// Which keys share a log. Each log is copied by itself.
-fn partitions(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
-    if now.structure.partitions < 2 || now.leader(PartitionId(0))?.0 != node.id {
+fn partitions(moment: &Moment<'_>, node: &NodeView) -> Option<Note> {
+    if moment.structure.partitions < 2 || moment.leader(PartitionId(0))?.0 != node.id {
         return None;
     }
     let row = |partition: PartitionId| {
         let keys = (0..)
-            .zip(&now.structure.partition_by_key)
+            .zip(&moment.structure.partition_by_key)
             .filter(|(_, its)| **its == partition);
-        let names: Vec<&str> = keys.map(|(key, _)| now.names.key(KeyId(key))).collect();
+        let names: Vec<&str> = keys.map(|(key, _)| moment.names.key(KeyId(key))).collect();
         (!names.is_empty()).then(|| vec![Piece::Icon(Icon::Log), Piece::Words(listed(&names))])
     };
-    let mut rows: Vec<Vec<Piece>> = now.partitions().filter_map(row).collect();
+    let mut rows: Vec<Vec<Piece>> = moment.partitions().filter_map(row).collect();
     let wordings = match rows.len() {
         1 => [
             tr!("one partition, one order").to_owned(),
@@ -235,8 +241,8 @@ fn partitions(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
     })
 }
 
-fn hub(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
-    let is_star = now.has_many_leaders() && now.structure.topology == Topology::Star;
+fn hub(moment: &Moment<'_>, node: &NodeView) -> Option<Note> {
+    let is_star = moment.is_multi_leader() && moment.structure.topology == Topology::Star;
     (is_star && node.id.0 == 0).then(|| {
         Note::new(
             "hub",
@@ -248,15 +254,15 @@ fn hub(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
     })
 }
 
-fn home(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
-    let WritePolicy::Home { homes } = &now.run.settings().writes else {
+fn home(moment: &Moment<'_>, node: &NodeView) -> Option<Note> {
+    let WritePolicy::Home { homes } = &moment.run.settings().writes else {
         return None;
     };
-    let region = now.structure.region_of(Place::Node(node.id));
+    let region = moment.structure.region_of(Place::Node(node.id));
     let keys = (0..)
         .zip(homes)
-        .filter(|(_, home)| now.has_many_leaders() && **home == region);
-    let names: Vec<&str> = keys.map(|(key, _)| now.names.key(KeyId(key))).collect();
+        .filter(|(_, home)| moment.is_multi_leader() && **home == region);
+    let names: Vec<&str> = keys.map(|(key, _)| moment.names.key(KeyId(key))).collect();
     let long = tr!("home of {keys}", keys = listed(&names));
     let note = Note::new(
         "home",
@@ -269,19 +275,19 @@ fn home(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
 }
 
 /// The members of the in-sync set as bits. `None` if there is no such set.
-pub(super) fn in_sync_set(now: &Moment<'_>) -> Option<u16> {
-    let has_set = matches!(now.run.settings().ack, Ack::InSync { .. }) && now.has_logs();
-    has_set.then(|| now.in_sync_members())
+pub(super) fn in_sync_set(moment: &Moment<'_>) -> Option<u16> {
+    let has_set = matches!(moment.run.settings().ack, Ack::InSync { .. }) && moment.has_logs();
+    has_set.then(|| moment.in_sync_members())
 }
 
 /// Draws an outline around each member of the in-sync set, and the set's name beside one of them.
 pub(in crate::stage) fn outline_in_sync_set(
-    now: &Moment<'_>,
+    moment: &Moment<'_>,
     nodes: &[Actor],
     ground: &mut Pen<'_>,
     signs: &mut Signs<'_>,
 ) {
-    let (members, m) = (in_sync_set(now).unwrap_or(0), ground.m);
+    let (members, m) = (in_sync_set(moment).unwrap_or(0), ground.sizes);
     let mut outlines = Vec::new();
     for (_, node) in (0..)
         .zip(nodes)

@@ -1,43 +1,27 @@
 //! What is wrong with a replica, or special about it. The stage in words says these too.
 
+use narration::Wording;
+use narration::phrases::places::{ahead, skew};
+use narration::quantity::listed;
 use replication::primitives::ids::{ClientId, NodeId};
 use replication::run::{NodeView, Role};
 use replication::scenario::{Ack, Stream};
 use replication::trace::Kind;
+use run_index::{Moment, lease_over};
 use text::{tr, trn};
 
 use super::groups::in_sync_set;
 use super::icons::Icon;
 use super::timers::{reading, ring};
 use super::{Fate, Note, Piece};
-use crate::phrases::places::{ahead, skew};
-use crate::picture::tone::Tone;
-use crate::quantity::listed;
-use crate::query::moment::Moment;
+use crate::shapes::tone::Tone;
 use crate::stage::replicas::spoken::keys_of;
-
-/// Whether a leader's lease is over. `Some(false)` if the leader still waits for older leases, and `None` if it
-/// serves or does not lead.
-pub(crate) fn lease_over(moment: &Moment<'_>, node: &NodeView) -> Option<bool> {
-    let silent = |log: &replication::run::LogView| log.role == Role::Leader && !log.serving;
-    if !node.up || !node.logs.iter().any(silent) {
-        return None;
-    }
-    let of_node = |kind: &Kind| match kind {
-        Kind::LeaseLost { node: of, .. }
-        | Kind::LeaseRegained { node: of, .. }
-        | Kind::Promoted { node: of, .. } => *of == node.id,
-        _ => false,
-    };
-    let last = moment.last_turn(of_node);
-    Some(last.is_some_and(|record| matches!(record.kind, Kind::LeaseLost { .. })))
-}
 
 /// The notes on a replica's health, the most urgent first. Other code says whether it is down or paused.
 pub(crate) fn notes(moment: &Moment<'_>, node: &NodeView) -> Vec<Note> {
     let mut notes = Vec::new();
     let crashed = |kind: &Kind| matches!(kind, Kind::Crashed { node: of, .. } if *of == node.id);
-    let crash = moment.last_turn(crashed).filter(|_| !node.up);
+    let crash = moment.last_state_change(crashed).filter(|_| !node.up);
     if let Some(Kind::Crashed {
         disk_lost: true, ..
     }) = crash.map(|record| record.kind)
@@ -49,13 +33,13 @@ pub(crate) fn notes(moment: &Moment<'_>, node: &NodeView) -> Vec<Note> {
                 .said(tr!("its disk is lost")),
         );
     }
-    let applies_others_writes = node.role != Role::Leader || moment.has_many_leaders();
+    let applies_others_writes = node.role != Role::Leader || moment.is_multi_leader();
     if node.up && applies_others_writes && moment.options().not_applying & node.id.bit() != 0 {
         let wordings = [
             tr!("stopped applying"),
             tr!(context: "state of a replica", "stopped"),
         ];
-        let changed = moment.last_turn(|kind| matches!(kind, Kind::Changed { .. }));
+        let changed = moment.last_state_change(|kind| matches!(kind, Kind::Changed { .. }));
         notes.push(
             Note::new("stream", Tone::Bad, &wordings)
                 .icon(Icon::Cross)
@@ -74,12 +58,12 @@ pub(crate) fn notes(moment: &Moment<'_>, node: &NodeView) -> Vec<Note> {
         );
         notes.push(
             note.icon(Icon::Cross)
-                .since(moment.last_turn(|kind| matches!(kind, Kind::Stopped { .. })))
+                .since(moment.last_state_change(|kind| matches!(kind, Kind::Stopped { .. })))
                 .said(tr!("it has stopped, since it can’t apply what it was sent")),
         );
     }
     let lease = || {
-        moment.last_turn(|kind| matches!(kind, Kind::LeaseLost { node: of, .. } | Kind::Promoted { node: of, .. } if *of == node.id))
+        moment.last_state_change(|kind| matches!(kind, Kind::LeaseLost { node: of, .. } | Kind::Promoted { node: of, .. } if *of == node.id))
     };
     match lease_over(moment, node) {
         Some(true) => {
@@ -129,7 +113,7 @@ pub(crate) fn notes(moment: &Moment<'_>, node: &NodeView) -> Vec<Note> {
             &off,
         ];
         let note = Note::new("clock", Tone::Warn, &wordings).icon(Icon::Clock);
-        let set = moment.last_turn(|kind| matches!(kind, Kind::Skewed { .. }));
+        let set = moment.last_state_change(|kind| matches!(kind, Kind::Skewed { .. }));
         notes.push(
             note.object()
                 .since(set)
@@ -206,7 +190,10 @@ fn hints(moment: &Moment<'_>, node: &NodeView) -> Option<Note> {
     let first = node.hints.first()?;
     let (mut homes, mut numbers): (Vec<&str>, Vec<String>) = Default::default();
     for hint in &node.hints {
-        let (home, number) = (moment.names.node(hint.home), moment.number(hint.write));
+        let (home, number) = (
+            moment.names.node(hint.home),
+            moment.write_number(hint.write),
+        );
         homes.extend((!homes.contains(&home)).then_some(home));
         numbers.extend((!numbers.contains(&number)).then_some(number));
     }
@@ -229,11 +216,11 @@ fn hints(moment: &Moment<'_>, node: &NodeView) -> Option<Note> {
     };
     let settings = moment.run.settings();
     if settings.sloppy
-        && let Some(kept) = moment.last_turn(|kind| *kind == kept)
+        && let Some(kept) = moment.last_state_change(|kind| *kind == kept)
     {
         note = note
             .since(kept)
-            .with(ring(moment.since_us(kept.at.0), settings.hint_expires_us));
+            .with(ring(moment.elapsed_us(kept.at.0), settings.hint_expires_us));
     }
     // A node without a copy of its own shows the hint in its cylinder.
     if !keys_of(moment, node).is_empty() {
@@ -272,7 +259,7 @@ fn evicted(moment: &Moment<'_>, node: NodeId) -> Option<Note> {
     );
     let note = Note::new("avoided", Tone::Warn, &[&short[0], &short[1]]);
     Some(
-        note.since(moment.last_turn(|kind| matches!(kind, Kind::Evicted { .. })))
+        note.since(moment.last_state_change(|kind| matches!(kind, Kind::Evicted { .. })))
             .said(said),
     )
 }
@@ -294,8 +281,8 @@ fn standby(moment: &Moment<'_>, node: NodeId) -> Option<Note> {
     let standbys: Vec<NodeId> = list.iter().filter(|of| !moment.is_leader(*of)).collect();
     let place = standbys.iter().position(|of| *of == node)?;
     let is_gone = |standby: &NodeId| {
-        let last =
-            moment.last_turn(|kind| matches!(kind, Kind::Standby { of, .. } if of == standby));
+        let last = moment
+            .last_state_change(|kind| matches!(kind, Kind::Standby { of, .. } if of == standby));
         last.is_some_and(|record| {
             matches!(
                 record.kind,
@@ -306,9 +293,10 @@ fn standby(moment: &Moment<'_>, node: NodeId) -> Option<Note> {
             )
         })
     };
-    let name = match first {
-        true => tr!("standby {number}", number = place + 1),
-        false => tr!(context: "state of a replica", "standby").to_owned(),
+    let name = if first {
+        tr!("standby {number}", number = place + 1)
+    } else {
+        tr!(context: "state of a replica", "standby").to_owned()
     };
     let before = standbys[..place]
         .iter()
@@ -338,7 +326,7 @@ fn standby(moment: &Moment<'_>, node: NodeId) -> Option<Note> {
     };
     let note = Note::new("standby", tone, &[&tr!("{name}{state}"), &name]).object();
     Some(
-        note.since(moment.last_turn(|kind| matches!(kind, Kind::Standby { .. })))
+        note.since(moment.last_state_change(|kind| matches!(kind, Kind::Standby { .. })))
             .said(said),
     )
 }
@@ -363,7 +351,7 @@ fn in_sync(moment: &Moment<'_>, node: &NodeView) -> Option<Note> {
             tr!("it is in the in-sync set"),
         ),
     };
-    let changed = moment.last_turn(|kind| matches!(kind, Kind::InSync { .. }));
+    let changed = moment.last_state_change(|kind| matches!(kind, Kind::InSync { .. }));
     Some(Note::new("set", tone, &wordings).since(changed).said(said))
 }
 

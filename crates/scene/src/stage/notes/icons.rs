@@ -1,6 +1,6 @@
 //! The small line drawings of notes.
 
-use crate::picture::geometry::{Point, path};
+use crate::shapes::geometry::{Point, path};
 
 /// A thing that a note is about.
 #[derive(Clone, Copy, PartialEq, Eq)]

@@ -20,23 +20,23 @@ mod storage;
 pub(crate) mod timers;
 mod vectors;
 
+use narration::Wording;
 use replication::primitives::ids::{Place, WriteId};
 use replication::primitives::ordered::sort_by_key;
 use replication::run::Role;
 use replication::scenario::ReadPolicy;
 use replication::trace::Record;
+use run_index::{Moment, Notes, SentHandover};
 use text::tr;
 
 use super::Context;
 use super::picture::Actor;
 use super::replicas::spoken::with_comma;
 use super::signs::{Price, Signs, Urgency, Wish};
-use crate::options::Notes;
-use crate::picture::geometry::Rect;
-use crate::picture::shape::Shape;
-use crate::picture::tone::{Hue, Tone};
-use crate::query::moment::Moment;
-use crate::query::requests::handovers::Handed;
+use crate::appearance::Appearance;
+use crate::shapes::geometry::Rect;
+use crate::shapes::shape::Shape;
+use crate::shapes::tone::{Hue, Tone};
 use icons::Icon;
 
 pub(super) use applications::{draw_handovers, handovers};
@@ -129,8 +129,8 @@ enum Fate {
 
 impl Piece {
     /// The value of a write.
-    fn of(now: &Moment<'_>, write: WriteId, fate: Fate) -> Piece {
-        Piece::Value(now.written(write), Some(now.hue(write)), fate)
+    fn of(moment: &Moment<'_>, write: WriteId, fate: Fate) -> Piece {
+        Piece::Value(moment.result_label(write), Some(moment.hue(write)), fate)
     }
 }
 
@@ -232,37 +232,37 @@ pub(super) fn draw(
     context: &Context<'_>,
     [nodes, people]: [&mut [Actor]; 2],
 
-    handovers: &[Handed],
+    handovers: &[SentHandover],
     signs: &mut Signs<'_>,
 ) {
-    let now = context.now;
-    let of_nodes = now.nodes().iter().take(nodes.len()).map(|node| {
-        let conflict = conflicts::note(now, node);
+    let moment = context.moment;
+    let of_nodes = moment.nodes().iter().take(nodes.len()).map(|node| {
+        let conflict = conflicts::note(moment, node);
         // The note of a conflict has the vectors already.
-        let vector = vectors::note(now, node).filter(|_| conflict.is_none());
+        let vector = vectors::note(moment, node).filter(|_| conflict.is_none());
         let first = [
-            refusals::note(now, node),
-            vectors::held_back(now, node),
-            chain::note(now, node),
+            refusals::note(moment, node),
+            vectors::held_back(moment, node),
+            chain::note(moment, node),
             conflict,
         ];
         let mut notes: Vec<Note> = first.into_iter().flatten().collect();
-        notes.extend(storage::notes(now, node));
-        notes.extend(queues::notes(now, node));
-        notes.extend(health::notes(now, node));
-        notes.extend(timers::of_node(now, node));
-        notes.extend(groups::notes(now, node));
+        notes.extend(storage::notes(moment, node));
+        notes.extend(queues::notes(moment, node));
+        notes.extend(health::notes(moment, node));
+        notes.extend(timers::of_node(moment, node));
+        notes.extend(groups::notes(moment, node));
         notes.extend(sessions::of_node(context, node));
         notes.extend(vector);
         // Its name says that already.
         notes.retain(|note| {
             note.subject != "deposed"
                 || node.id.0 > 0
-                || !now.shows.role_names
+                || !moment.display.role_names
                 || context.layout.role_name_w(node.id).is_none()
         });
-        if now.shows.notes != Notes::All {
-            notes.retain(|note| node.up && is_shown(now, note));
+        if moment.display.notes != Notes::All {
+            notes.retain(|note| node.up && is_shown(moment, note));
             notes.extend(groups::in_failover(context, node));
             notes.extend((!node.up).then(|| {
                 Note::new(
@@ -275,11 +275,11 @@ pub(super) fn draw(
         }
         notes
     });
-    let of_people = now.clients().iter().map(|client| {
-        let mut notes = applications::of_client(now, client.id, handovers);
-        notes.extend(sessions::of_client(now, client));
+    let of_people = moment.clients().iter().map(|client| {
+        let mut notes = applications::of_client(moment, client.id, handovers);
+        notes.extend(sessions::of_client(moment, client));
         notes.extend(timers::of_client(context, client.id));
-        notes.retain(|note| is_shown(now, note));
+        notes.retain(|note| is_shown(moment, note));
         notes
     });
     let notes: Vec<Vec<Note>> = of_nodes.chain(of_people).collect();
@@ -292,13 +292,13 @@ pub(super) fn draw(
         };
         for note in notes
             .iter()
-            .filter(|note| now.shows.verdicts || !note.is_verdict)
+            .filter(|note| moment.display.verdicts || !note.is_verdict)
         {
             if !note.said.is_empty() {
                 actor.aria = with_comma(&actor.aria, &note.said);
             }
             all.push((
-                note.rank(is_in_focus && context.now.shows.verdicts),
+                note.rank(is_in_focus && context.moment.display.verdicts),
                 owner,
                 note,
             ));
@@ -373,12 +373,12 @@ fn parts(actor: &Actor) -> Vec<Rect> {
 
 /// A note should not have to move when somebody reads from another copy, or when copies ask each other for votes.
 fn avoid_likely_wires(context: &Context<'_>, actors: &[&mut Actor], signs: &mut Signs<'_>) {
-    let (now, layout) = (context.now, context.layout);
+    let (moment, layout) = (context.moment, context.layout);
     let (nodes, people) = actors.split_at(layout.nodes.len());
     let copies = &nodes[..layout.cast.replicas];
-    let asks_any = !now.is_leaderless() && now.run.settings().reads != ReadPolicy::Leader;
-    let may_vote =
-        (now.has_logs() && now.has_fault()) || now.replicas().any(|it| it.role == Role::Candidate);
+    let asks_any = !moment.is_leaderless() && moment.run.settings().reads != ReadPolicy::Leader;
+    let may_vote = (moment.has_logs() && moment.has_fault())
+        || moment.replicas().any(|it| it.role == Role::Candidate);
     for (askers, is_likely) in [(people, asks_any), (copies, may_vote)] {
         let is_likely = is_likely && askers.len() * copies.len() <= LIKELY_MAX;
         for (asker, copy) in askers
@@ -387,7 +387,7 @@ fn avoid_likely_wires(context: &Context<'_>, actors: &[&mut Actor], signs: &mut 
             .flat_map(|one| copies.iter().map(move |it| (one.place, it.place)))
         {
             if copy < asker
-                && now.structure.region_of(asker) == now.structure.region_of(copy)
+                && moment.structure.region_of(asker) == moment.structure.region_of(copy)
                 && let Some(curve) = layout.route(asker, copy)
             {
                 signs.avoid_way(curve, Price::Likely);
@@ -396,8 +396,8 @@ fn avoid_likely_wires(context: &Context<'_>, actors: &[&mut Actor], signs: &mut 
     }
 }
 
-fn is_shown(now: &Moment<'_>, note: &Note) -> bool {
-    match now.shows.notes {
+fn is_shown(moment: &Moment<'_>, note: &Note) -> bool {
+    match moment.display.notes {
         Notes::All => true,
         Notes::Essential => !LEFT_TO_STORIES.contains(&note.subject),
     }

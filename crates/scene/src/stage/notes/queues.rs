@@ -6,38 +6,38 @@ use replication::run::{LogView, NodeView, Role};
 use replication::scenario::{Ack, Backlog, Visible};
 use replication::trace::{Kind, MessageKind};
 use replication::view::Waiting;
+use run_index::Moment;
 use text::{tr, trn};
 
 use super::icons::Icon;
 use super::{Fate, Note, Piece};
-use crate::picture::tone::Tone;
-use crate::query::moment::Moment;
+use crate::shapes::tone::Tone;
 
 /// How many writes of a queue are drawn.
 const DRAWN_MAX: usize = 3;
 
-pub(super) fn notes(now: &Moment<'_>, node: &NodeView) -> Vec<Note> {
-    if !node.up || node.logs.is_empty() || now.has_many_leaders() {
+pub(super) fn notes(moment: &Moment<'_>, node: &NodeView) -> Vec<Note> {
+    if !node.up || node.logs.is_empty() || moment.is_multi_leader() {
         return Vec::new();
     }
     let all = [
-        backlog(now, node),
-        locked(now, node),
-        hidden(now, node),
-        confirming(now, node),
+        backlog(moment, node),
+        locked(moment, node),
+        hidden(moment, node),
+        confirming(moment, node),
     ];
     all.into_iter().flatten().collect()
 }
 
 /// A note with the first writes of a queue. `None` if it is empty. `said` puts their number in words for screen readers.
 fn queue(
-    now: &Moment<'_>,
+    moment: &Moment<'_>,
     note: Note,
     writes: &[WriteId],
     said: fn(usize) -> String,
 ) -> Option<Note> {
     let drawn = writes.iter().take(DRAWN_MAX);
-    let drawn = drawn.map(|write| Piece::of(now, *write, Fate::Awaited));
+    let drawn = drawn.map(|write| Piece::of(moment, *write, Fate::Awaited));
 
     (!writes.is_empty()).then(|| {
         drawn
@@ -58,9 +58,9 @@ fn led(node: &NodeView) -> Option<&LogView> {
     node.logs.iter().find(|log| log.role == Role::Leader)
 }
 
-fn backlog(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
+fn backlog(moment: &Moment<'_>, node: &NodeView) -> Option<Note> {
     let log = led(node).filter(|log| log.epoch > 1)?;
-    let (tone, wordings) = match now.options().backlog {
+    let (tone, wordings) = match moment.options().backlog {
         Backlog::AppliedFirst if !log.serving => (
             Tone::Warn,
             [tr!("backlog first: clients wait"), tr!("backlog")],
@@ -68,22 +68,26 @@ fn backlog(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
         Backlog::ServedStale => (Tone::Bad, [tr!("backlog: shows old data"), tr!("backlog")]),
         _ => return None,
     };
-    let (inherited, promoted) = now.turns().rev().find_map(|record| match record.kind {
-        Kind::Promoted {
-            node: it,
-            partition,
-            last,
-            ..
-        } if (it, partition) == (node.id, log.partition) => Some((last.index, record)),
-        _ => None,
-    })?;
+    let (inherited, promoted) =
+        moment
+            .state_changes()
+            .rev()
+            .find_map(|record| match record.kind {
+                Kind::Promoted {
+                    node: it,
+                    partition,
+                    last,
+                    ..
+                } if (it, partition) == (node.id, log.partition) => Some((last.index, record)),
+                _ => None,
+            })?;
     let note = Note::new("backlog", tone, &wordings)
         .icon(Icon::Log)
         .object()
         .since(promoted);
     (log.applied < inherited).then(|| {
         let drawn = unshown(log, inherited).into_iter().take(DRAWN_MAX);
-        let drawn = drawn.map(|write| Piece::of(now, write, Fate::Awaited));
+        let drawn = drawn.map(|write| Piece::of(moment, write, Fate::Awaited));
         let count = inherited - log.applied;
         let entries = trn!(count, "{count} entry", "{count} entries");
         drawn
@@ -93,13 +97,13 @@ fn backlog(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
 }
 
 /// Whether a write that waits at this node is behind a row lock. Such a write is in no log yet.
-fn is_locked(now: &Moment<'_>, node: &NodeView, waiting: &Waiting) -> bool {
+fn is_locked(moment: &Moment<'_>, node: &NodeView, waiting: &Waiting) -> bool {
     let mut entries = node.logs.iter().flat_map(|log| &log.tail);
-    now.options().row_locks && waiting.have == 0 && entries.all(|it| it.write != waiting.write)
+    moment.options().row_locks && waiting.have == 0 && entries.all(|it| it.write != waiting.write)
 }
 
-fn locked(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
-    let waiting = node.waiting.iter().filter(|it| is_locked(now, node, it));
+fn locked(moment: &Moment<'_>, node: &NodeView) -> Option<Note> {
+    let waiting = node.waiting.iter().filter(|it| is_locked(moment, node, it));
     let writes: Vec<WriteId> = waiting.filter_map(|waiting| waiting.write).collect();
     let note = Note::new(
         "lock",
@@ -107,7 +111,7 @@ fn locked(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
         &[tr!("waits for the lock"), tr!(context: "a write", "waits")],
     )
     .icon(Icon::Lock);
-    queue(now, note, &writes, |count| {
+    queue(moment, note, &writes, |count| {
         trn!(
             count,
             "{count} write behind a lock",
@@ -117,11 +121,11 @@ fn locked(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
 }
 
 /// Kafka: what is above the high watermark.
-fn hidden(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
-    let (log, settings) = (led(node)?, now.run.settings());
+fn hidden(moment: &Moment<'_>, node: &NodeView) -> Option<Note> {
+    let (log, settings) = (led(node)?, moment.run.settings());
     let is_set =
         matches!(settings.ack, Ack::InSync { .. }) && settings.visible == Visible::OnCommit;
-    if !is_set || !now.options().ack_high_watermark {
+    if !is_set || !moment.options().ack_high_watermark {
         return None;
     }
     let note = Note::new(
@@ -132,7 +136,7 @@ fn hidden(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
             tr!(context: "a write", "hidden"),
         ],
     );
-    queue(now, note, &unshown(log, log.length), |count| {
+    queue(moment, note, &unshown(log, log.length), |count| {
         trn!(
             count,
             "{count} write hidden from readers",
@@ -141,23 +145,27 @@ fn hidden(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
     })
 }
 
-fn confirming(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
-    let busy = now.clients().iter().filter_map(|client| client.busy);
-    let reads: Vec<_> = busy.filter(|op| now.write_of(*op).is_none()).collect();
-    if reads.is_empty() || !now.options().followers_confirm {
+fn confirming(moment: &Moment<'_>, node: &NodeView) -> Option<Note> {
+    let busy = moment.clients().iter().filter_map(|client| client.busy);
+    let reads: Vec<_> = busy.filter(|op| moment.write_of(*op).is_none()).collect();
+    if reads.is_empty() || !moment.options().followers_confirm {
         return None;
     }
-    let last = now.recent().find_map(|record| match record.kind {
-        Kind::Sent {
-            from,
-            message,
-            carries,
-            ..
-        } if from == Place::Node(node.id) && carries.op.is_some_and(|op| reads.contains(&op)) => {
-            Some(message)
-        }
-        _ => None,
-    });
+    let last = moment
+        .recent_records()
+        .find_map(|record| match record.kind {
+            Kind::Sent {
+                from,
+                message,
+                carries,
+                ..
+            } if from == Place::Node(node.id)
+                && carries.op.is_some_and(|op| reads.contains(&op)) =>
+            {
+                Some(message)
+            }
+            _ => None,
+        });
     let note = Note::new(
         "confirm",
         Tone::Leader,

@@ -1,19 +1,18 @@
 //! The “no” of a copy that refuses a message, with its reason.
 
 use replication::run::NodeView;
+use run_index::{Moment, Refusal};
 use text::tr;
 
 use super::Note;
 use super::icons::Icon;
-use crate::picture::tone::Tone;
-use crate::query::moment::Moment;
-use crate::query::requests::refusals::Refusal;
+use crate::shapes::tone::Tone;
 
-pub(super) fn note(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
-    let (sent, refusal) = now.standing_refusal(node.id).filter(|_| node.up)?;
+pub(super) fn note(moment: &Moment<'_>, node: &NodeView) -> Option<Note> {
+    let (sent, refusal) = moment.standing_refusal(node.id).filter(|_| node.up)?;
     let reason = match refusal {
-        Refusal::NotLeader if now.run.scenario().is_chain() => tr!("no: wrong end of the chain"),
-        Refusal::NotLeader if now.has_logs() => tr!("no: I don’t lead"),
+        Refusal::NotLeader if moment.run.scenario().is_chain() => tr!("no: wrong end of the chain"),
+        Refusal::NotLeader if moment.has_logs() => tr!("no: I don’t lead"),
         Refusal::NotLeader => tr!("no: I take no requests"),
         Refusal::TooStale => tr!("no: I am behind"),
         Refusal::PositionLost => tr!("no: that write is lost"),

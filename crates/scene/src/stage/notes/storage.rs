@@ -1,42 +1,43 @@
 //! Inside a copy: what is received, on disk or visible, what a crash took, and what a repair or a backup brought.
 
+use narration::Wording;
+use narration::quantity::duration;
 use replication::primitives::ids::{Change, KeyId, NodeId, Value, WriteId};
 use replication::run::NodeView;
 use replication::scenario::Repair;
 use replication::trace::{Kind, MessageKind, Record};
+use run_index::Moment;
 use text::{tr, trn};
 
 use super::icons::Icon;
 use super::timers::ring;
 use super::{Fate, Note, Piece};
-use crate::picture::tone::Tone;
-use crate::quantity::duration;
-use crate::query::moment::Moment;
+use crate::shapes::tone::Tone;
 
 /// The notes on what a node stores, the most urgent first.
-pub(super) fn notes(now: &Moment<'_>, node: &NodeView) -> Vec<Note> {
+pub(super) fn notes(moment: &Moment<'_>, node: &NodeView) -> Vec<Note> {
     if node.held.is_empty() {
         return Vec::new();
     }
     let all = [
-        forgotten(now, node),
-        last_event(now, node),
-        lost_by_leader(now, node),
-        diverged(now, node),
-        on_its_way_in(now, node),
-        tombstone(now, node),
-        missed(now, node),
-        backups(now, node),
+        forgotten(moment, node),
+        last_event(moment, node),
+        lost_by_leader(moment, node),
+        diverged(moment, node),
+        on_its_way_in(moment, node),
+        tombstone(moment, node),
+        missed(moment, node),
+        backups(moment, node),
     ];
     all.into_iter().flatten().collect()
 }
 
 /// The last thing that happened to a node's data, other than an ordinary write.
-fn last_event(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
-    let lost = |write| Piece::of(now, write, Fate::Lost);
+fn last_event(moment: &Moment<'_>, node: &NodeView) -> Option<Note> {
+    let lost = |write| Piece::of(moment, write, Fate::Lost);
     let note = |record: &Record| match record.kind {
         Kind::Restored { node: at, .. } if at == node.id && record.cause.is_some() => {
-            let write = last_on_disk(now, at, record)?;
+            let write = last_on_disk(moment, at, record)?;
             let wordings = [tr!("never reached the disk"), tr!("not on disk")];
             let note = Note::new("crash", Tone::Bad, &wordings)
                 .icon(Icon::Memory)
@@ -44,7 +45,7 @@ fn last_event(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
             Some(
                 note.said(tr!(
                     "the crash took {write} from its cache",
-                    write = now.number(write)
+                    write = moment.write_number(write)
                 ))
                 .verdict(),
             )
@@ -70,8 +71,11 @@ fn last_event(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
             )
             .with(lost(write));
             Some(
-                note.said(tr!("it has thrown {write} away", write = now.number(write)))
-                    .verdict(),
+                note.said(tr!(
+                    "it has thrown {write} away",
+                    write = moment.write_number(write)
+                ))
+                .verdict(),
             )
         }
         Kind::Installed { node: at, .. } if at == node.id => {
@@ -92,7 +96,7 @@ fn last_event(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
             expired: true,
             ..
         } if at == node.id => {
-            let home = now.names.node(home);
+            let home = moment.names.node(home);
             let note = Note::new(
                 "hint",
                 Tone::Warn,
@@ -113,16 +117,19 @@ fn last_event(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
             write,
             newest: true,
             ..
-        } if at == node.id => repaired(now, record, write),
+        } if at == node.id => repaired(moment, record, write),
         _ => None,
     };
-    now.since_last_write()
+    moment
+        .since_last_write()
         .find_map(|record| Some(note(record)?.since(record)))
 }
 
 /// The newest write that a node had persisted before a record.
-fn last_on_disk(now: &Moment<'_>, at: NodeId, before: &Record) -> Option<WriteId> {
-    let mut earlier = now.recent().skip_while(|record| record.seq >= before.seq);
+fn last_on_disk(moment: &Moment<'_>, at: NodeId, before: &Record) -> Option<WriteId> {
+    let mut earlier = moment
+        .recent_records()
+        .skip_while(|record| record.seq >= before.seq);
     earlier.find_map(|record| match record.kind {
         Kind::Persisted { node, write, .. } if node == at => Some(write),
         Kind::Stored {
@@ -135,10 +142,10 @@ fn last_on_disk(now: &Moment<'_>, at: NodeId, before: &Record) -> Option<WriteId
     })?
 }
 
-fn repaired(now: &Moment<'_>, stored: &Record, write: WriteId) -> Option<Note> {
-    let (_, message) = now.prompted_by(stored)?;
-    let from = now.place(message.from);
-    let (long, short) = match (message.kind, now.run.settings().repair) {
+fn repaired(moment: &Moment<'_>, stored: &Record, write: WriteId) -> Option<Note> {
+    let (_, message) = moment.triggering_message(stored)?;
+    let from = moment.place_name(message.from);
+    let (long, short) = match (message.kind, moment.run.settings().repair) {
         (MessageKind::Repair, Repair::Background) => {
             (tr!("repaired after a read").to_owned(), tr!("read repair"))
         }
@@ -160,21 +167,21 @@ fn repaired(now: &Moment<'_>, stored: &Record, write: WriteId) -> Option<Note> {
         _ => return None,
     };
     let note = Note::new("repair", Tone::Ok, &[&long, short]).icon(Icon::Repair);
-    Some(note.with(Piece::of(now, write, Fate::Kept)).said(tr!(
+    Some(note.with(Piece::of(moment, write, Fate::Kept)).said(tr!(
         "{write} was {repaired_how}",
-        write = now.number(write),
+        write = moment.write_number(write),
         repaired_how = long
     )))
 }
 
 /// An acknowledged write that the leader does not have.
-fn lost_by_leader(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
-    if !node.up || !now.is_leader(node.id) {
+fn lost_by_leader(moment: &Moment<'_>, node: &NodeView) -> Option<Note> {
+    if !node.up || !moment.is_leader(node.id) {
         return None;
     }
-    let mut acked = (0..now.structure.keys).filter_map(|key| now.truth(KeyId(key)));
-    let write = acked.find(|acked| now.is_abandoned(acked))?.write;
-    let had_it = now.appended_us(node.id, write).is_some();
+    let mut acked = (0..moment.structure.keys).filter_map(|key| moment.newest_acked(KeyId(key)));
+    let write = acked.find(|acked| moment.is_abandoned(acked))?.write;
+    let had_it = moment.appended_us(node.id, write).is_some();
     let words = if had_it {
         tr!("lost here")
     } else {
@@ -186,25 +193,27 @@ fn lost_by_leader(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
             Tone::Bad,
             &[words, tr!(context: "a write", "lost")],
         )
-        .since(now.last_turn(|kind| matches!(kind, Kind::Promoted { .. } | Kind::Restarted { .. })))
-        .with(Piece::of(now, write, Fate::Lost))
+        .since(moment.last_state_change(|kind| {
+            matches!(kind, Kind::Promoted { .. } | Kind::Restarted { .. })
+        }))
+        .with(Piece::of(moment, write, Fate::Lost))
         .said(tr!(
             "it does not have {write}, which was acknowledged",
-            write = now.number(write)
+            write = moment.write_number(write)
         ))
         .verdict(),
     )
 }
 
 /// The same write has another value here than at another copy. Both have one colour, so nothing else would show it.
-fn diverged(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
+fn diverged(moment: &Moment<'_>, node: &NodeView) -> Option<Note> {
     let write = node.held.iter().enumerate().find_map(|(key, own)| {
-        let mut others = now.replicas().filter_map(|other| other.held.get(key));
+        let mut others = moment.replicas().filter_map(|other| other.held.get(key));
         let differs = others.any(|other| other.write == own.write && other.value != own.value);
-        let is_call = matches!(now.index.write(own.write?)?.change, Change::Call(_));
+        let is_call = matches!(moment.index.writes.get(own.write?)?.change, Change::Call(_));
         own.write.filter(|_| differs && is_call)
     })?;
-    let call = now.requested(write);
+    let call = moment.request_label(write);
     let note = Note::new(
         "diverged",
         Tone::Bad,
@@ -215,18 +224,18 @@ fn diverged(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
     );
     Some(
         note.icon(Icon::Unequal)
-            .since_us(now.appended_us(node.id, write).unwrap_or(0))
+            .since_us(moment.appended_us(node.id, write).unwrap_or(0))
             .said(tr!("it has its own result of {call}"))
             .verdict(),
     )
 }
 
 /// Why a copy does not show a write that it has. The write itself is drawn in the copy.
-fn on_its_way_in(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
-    let mut keys = (0..now.structure.keys).map(KeyId).filter(|_| node.up);
-    let (key, write) = keys.find_map(|key| Some((key, now.unshown(node, key)?)))?;
-    let log = now.log_of(node, now.structure.partition_of(key))?;
-    if now.options().ack_high_watermark && now.is_leader(node.id) {
+fn on_its_way_in(moment: &Moment<'_>, node: &NodeView) -> Option<Note> {
+    let mut keys = (0..moment.structure.keys).map(KeyId).filter(|_| node.up);
+    let (key, write) = keys.find_map(|key| Some((key, moment.unapplied_write(node, key)?)))?;
+    let log = moment.log_of(node, moment.structure.partition_of(key))?;
+    if moment.options().ack_high_watermark && moment.is_leader(node.id) {
         // The note on the high watermark says more.
         return None;
     }
@@ -235,7 +244,8 @@ fn on_its_way_in(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
         .waiting
         .iter()
         .any(|waiting| waiting.write == Some(write) && waiting.need > 1);
-    let is_disk_slow = entry.position.index > log.persisted && now.has_had_a_while(node.id, write);
+    let is_disk_slow =
+        entry.position.index > log.persisted && moment.has_had_a_while(node.id, write);
     let wordings: &[&str] = if is_held {
         &[tr!("held until “done”"), tr!("not shown yet")]
     } else if is_disk_slow {
@@ -247,26 +257,27 @@ fn on_its_way_in(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
         &[tr!("not shown yet")]
     };
     let note = Note::new("inside", Tone::Muted, wordings).passing();
-    Some(note.with(Piece::of(now, write, Fate::Awaited)))
+    Some(note.with(Piece::of(moment, write, Fate::Awaited)))
 }
 
 /// Without a leader, a copy remembers a deletion, perhaps only for a while.
-fn tombstone(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
+fn tombstone(moment: &Moment<'_>, node: &NodeView) -> Option<Note> {
     let mut deleted = node
         .held
         .iter()
-        .filter(|held| now.is_leaderless() && held.value == Value::Absent);
-    let of = deleted.find_map(|held| held.write.filter(|_| !now.has_forgotten(node.id, *held)))?;
+        .filter(|held| moment.is_leaderless() && held.value == Value::Absent);
+    let of =
+        deleted.find_map(|held| held.write.filter(|_| !moment.has_forgotten(node.id, *held)))?;
     let note = Note::new("tombstone", Tone::Muted, &[tr!("tombstone")])
         .object()
         .icon(Icon::Tombstone);
     let is_it = |record: &&Record| matches!(record.kind, Kind::Stored { node: at, write, newest: true, .. } if (at, write) == (node.id, of));
-    let timer = now
+    let timer = moment
         .run
         .settings()
         .tombstone_expires_us
-        .zip(now.recent().find(is_it));
-    let timer = timer.map(|(expires_us, stored)| ring(now.since_us(stored.at.0), expires_us));
+        .zip(moment.recent_records().find(is_it));
+    let timer = timer.map(|(expires_us, stored)| ring(moment.elapsed_us(stored.at.0), expires_us));
     Some(
         timer
             .into_iter()
@@ -275,9 +286,9 @@ fn tombstone(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
     )
 }
 
-fn forgotten(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
+fn forgotten(moment: &Moment<'_>, node: &NodeView) -> Option<Note> {
     let is_it = |record: &&Record| matches!(record.kind, Kind::TombstoneGone { node: at, .. } if at == node.id);
-    now.since_last_write().find(is_it).map(|gone| {
+    moment.since_last_write().find(is_it).map(|gone| {
         let note = Note::new(
             "tombstone",
             Tone::Warn,
@@ -295,19 +306,22 @@ fn forgotten(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
 }
 
 /// Without a leader, a copy that was down lacks a write, and nothing brings it by itself.
-fn missed(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
-    if !now.is_leaderless() || !node.up {
+fn missed(moment: &Moment<'_>, node: &NodeView) -> Option<Note> {
+    if !moment.is_leaderless() || !node.up {
         return None;
     }
-    let back = now.last_turn(|kind| *kind == Kind::Restarted { node: node.id })?;
-    let down =
-        now.last_turn(|kind| matches!(kind, Kind::Crashed { node: at, .. } if *at == node.id))?;
-    let keys = (0..now.structure.keys).map(KeyId);
+    let back = moment.last_state_change(|kind| *kind == Kind::Restarted { node: node.id })?;
+    let down = moment.last_state_change(
+        |kind| matches!(kind, Kind::Crashed { node: at, .. } if *at == node.id),
+    )?;
+    let keys = (0..moment.structure.keys).map(KeyId);
     let mut stale = keys.filter(|key| {
-        now.copies(*key).contains(&node.id) && now.is_stale(*key, &node.held, &node.siblings)
+        moment.replicas_of(*key).contains(&node.id)
+            && moment.is_stale(*key, &node.held, &node.siblings)
     });
     let acked = stale.find_map(|key| {
-        now.truth(key)
+        moment
+            .newest_acked(key)
             .filter(|acked| (down.seq..back.seq).contains(&acked.seq))
     })?;
     let note = Note::new(
@@ -319,18 +333,18 @@ fn missed(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
         ],
     );
     Some(
-        note.with(Piece::of(now, acked.write, Fate::Awaited))
-            .since(now.record(acked.seq))
+        note.with(Piece::of(moment, acked.write, Fate::Awaited))
+            .since(moment.record(acked.seq))
             .read_out()
             .verdict(),
     )
 }
 
 /// The shelf of backups. It stands at the first replica.
-fn backups(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
+fn backups(moment: &Moment<'_>, node: &NodeView) -> Option<Note> {
     const SHOWN: usize = 3;
     let kept = if node.id.0 == 0 {
-        now.run.backups()
+        moment.run.backups()
     } else {
         Vec::new()
     };
@@ -340,12 +354,13 @@ fn backups(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
         "{count} backups",
         count = kept.len()
     );
-    let (tone, wordings) = match kept.last()?.worked {
-        true => (Tone::Muted, &[&*all][..]),
-        false => (
+    let (tone, wordings) = if kept.last()?.worked {
+        (Tone::Muted, &[&*all][..])
+    } else {
+        (
             Tone::Bad,
             &[tr!("backups failed, unnoticed"), tr!("backups failed")][..],
-        ),
+        )
     };
     let row = kept[kept.len().saturating_sub(SHOWN)..]
         .iter()

@@ -3,37 +3,38 @@
 pub(super) mod screen;
 pub(super) mod stopwatch;
 pub(super) mod waits;
-pub(super) mod wrong_read;
+pub(crate) mod wrong_read;
 
+use narration::Wording;
+use narration::quantity::listed;
+use narration::role_names::stage_name;
 use replication::primitives::ids::Place;
 use replication::promise::Violation;
 use replication::run::ClientView;
 use replication::scenario::ReadPolicy;
 use replication::trace::{Action, Outcome};
+use run_index::{LastOp, Moment};
 use text::tr;
 
 use super::Context;
 use super::pen::{Pen, Style, classes};
 use super::picture::Actor;
 use super::replicas::spoken::with_comma;
-use crate::picture::geometry::Point;
-use crate::picture::glyphs;
-use crate::picture::label::{Face, width};
-use crate::quantity::listed;
-use crate::query::moment::{LastOp, Moment};
-use crate::query::story::role_names::stage_name;
+use crate::shapes::geometry::Point;
+use crate::shapes::glyphs;
+use crate::shapes::label::{Face, width};
 use waits::Wait;
 
 /// A client on the stage.
 pub(super) fn person(context: &Context<'_>, client: &ClientView) -> Actor {
-    let Context { now, layout, .. } = context;
-    let (m, number) = (&layout.metrics, usize::from(client.id.0));
+    let Context { moment, layout, .. } = context;
+    let (m, number) = (&layout.sizes, usize::from(client.id.0));
     let seat = layout.people[number];
-    let name = now.names.client(client.id);
+    let name = moment.names.client(client.id);
     let harm = context.last[number].and_then(|last| screen::harm(context, &last));
     let is_bad = harm.is_some()
-        || (context.now.shows.verdicts && context.focus.clients.contains(&client.id));
-    let mut aria = with_comma(name, &doing(now, client));
+        || (context.moment.display.verdicts && context.focus.clients.contains(&client.id));
+    let mut aria = with_comma(name, &doing(moment, client));
 
     let mut pen = Pen::new(m);
     let at = seat.body.centre();
@@ -53,7 +54,7 @@ pub(super) fn person(context: &Context<'_>, client: &ClientView) -> Actor {
     screen::draw(context, &mut pen, client, harm);
     if let Some(mut wait) = Wait::of_writer(context, client.id) {
         // The slots may use the room of a neighbour who has none.
-        let idle = now
+        let idle = moment
             .clients()
             .iter()
             .filter(|other| Wait::of_writer(context, other.id).is_none());
@@ -135,7 +136,12 @@ pub(crate) fn aside(moment: &Moment<'_>, client: &ClientView) -> Option<(Vec<Str
 
 /// What a client is doing, or did last.
 pub(crate) fn doing(moment: &Moment<'_>, client: &ClientView) -> String {
-    let Some(LastOp { action, ended, .. }) = moment.last_op(client.id) else {
+    let Some(LastOp {
+        action,
+        outcome: ended,
+        ..
+    }) = moment.last_op(client.id)
+    else {
         return tr!("has done nothing yet").to_owned();
     };
     match (action, ended) {
@@ -149,7 +155,10 @@ pub(crate) fn doing(moment: &Moment<'_>, client: &ClientView) -> String {
             tr!("#{number}: no answer", number = write.0)
         }
         (Action::Write { write, .. }, Some(_)) => {
-            tr!("has written {write}", write = moment.number_sent(write))
+            tr!(
+                "has written {write}",
+                write = moment.write_number_with_retry(write)
+            )
         }
         (Action::Read { keys }, None) => tr!("reads {keys}", keys = moment.key_names(keys)),
         (Action::Read { .. }, Some(Outcome::PositionLost)) => {
@@ -160,7 +169,7 @@ pub(crate) fn doing(moment: &Moment<'_>, client: &ClientView) -> String {
         }
         (Action::Read { .. }, Some(Outcome::Unknown)) => tr!("got no answer").to_owned(),
         (Action::Read { keys }, Some(_)) => {
-            let seen = |key| moment.held_words(&client.seen, &client.siblings, key);
+            let seen = |key| moment.siblings_text(&client.seen, &client.siblings, key);
             let seen: Vec<String> = keys.iter().map(seen).collect();
             tr!("saw {values}", values = listed(&seen))
         }

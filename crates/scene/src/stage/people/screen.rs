@@ -3,21 +3,21 @@
 //! It depends only on the run at the cursor, so it stays until the next thing happens to that person. A wrong read is red
 //! while the headline is about it, and grey after that.
 
+use narration::Wording;
 use replication::primitives::ids::{Held, KeyId, KeySet, Value, WriteId};
 use replication::promise::Violation;
 use replication::run::ClientView;
 use replication::trace::{Action, Outcome};
+use run_index::{Moment, RequestProgress};
 use text::tr;
 
 use super::stopwatch;
 use super::wrong_read::WrongRead;
-use crate::picture::geometry::{Point, Rect};
-use crate::picture::glyphs;
-use crate::picture::label::{Face, TextAnchor, width};
-use crate::picture::tone::Hue;
-use crate::query::moment::Moment;
-use crate::query::requests::exchange::Exchange;
-use crate::query::story::values::class_of;
+use crate::appearance::{Appearance, hue_class_or_grey};
+use crate::shapes::geometry::{Point, Rect};
+use crate::shapes::glyphs;
+use crate::shapes::label::{Face, TextAnchor, width};
+use crate::shapes::tone::Hue;
 use crate::stage::Context;
 use crate::stage::pen::{Pen, Style};
 
@@ -28,14 +28,17 @@ const KEYS_MAX: usize = 6;
 pub(in crate::stage) type Shown = (String, Option<Hue>);
 
 /// The violation for which an operation is red.
-pub(in crate::stage) fn harm<'a>(context: &Context<'a>, last: &Exchange) -> Option<&'a Violation> {
-    let now = context.now;
-    let violation = context.violation.filter(|_| now.shows.verdicts)?;
+pub(in crate::stage) fn harm<'a>(
+    context: &Context<'a>,
+    last: &RequestProgress,
+) -> Option<&'a Violation> {
+    let moment = context.moment;
+    let violation = context.violation.filter(|_| moment.display.verdicts)?;
     let is_its = match last.write() {
         Some(write) => context.focus.lost == Some(write),
-        None => now.wrong_read(violation) == Some(last.op),
+        None => moment.wrong_read(violation) == Some(last.op),
     };
-    (is_its && violation.at.index() < now.happened).then_some(violation)
+    (is_its && violation.at.index() < moment.happened).then_some(violation)
 }
 
 /// The words for two reads of one person.
@@ -47,8 +50,8 @@ pub(in crate::stage) fn first_and_then() -> [&'static str; 2] {
 }
 
 /// How a request has ended, or that it has not: the class of its colour, and its words.
-pub(in crate::stage) fn status(request: &Exchange) -> (&'static str, &'static str) {
-    match request.ended {
+pub(in crate::stage) fn status(request: &RequestProgress) -> (&'static str, &'static str) {
+    match request.outcome {
         None if request.write().is_some() => ("t-muted", tr!("saving…")),
         None => ("t-muted", tr!("reading…")),
         Some(Outcome::Written { .. }) => ("t-ok", tr!("saved ✓")),
@@ -66,7 +69,7 @@ pub(in crate::stage) fn draw(
     client: &ClientView,
     harm: Option<&Violation>,
 ) {
-    let (now, m) = (context.now, pen.m);
+    let (moment, m) = (context.moment, pen.sizes);
     let at = context.layout.people[usize::from(client.id.0)].screen;
     let Some(last) = context.last[usize::from(client.id.0)] else {
         return;
@@ -76,11 +79,11 @@ pub(in crate::stage) fn draw(
     });
     pen.rect(&class, at, 1.2 * m.gap);
     let wrong = if harm.is_some() { "t-bad" } else { "t-muted" };
-    let earlier = now
-        .harm_of(last.invoked)
-        .filter(|_| context.now.shows.verdicts);
-    let harm = harm.or(earlier.map(|number| &now.run.violations()[number]));
-    let is_cramped = at.w < 11.0 * m.small && now.structure.keys > 1;
+    let earlier = moment
+        .violation_of_read(last.invoked)
+        .filter(|_| context.moment.display.verdicts);
+    let harm = harm.or(earlier.map(|number| &moment.run.violations()[number]));
+    let is_cramped = at.w < 11.0 * m.small && moment.structure.keys > 1;
     let inside = at.inset(if is_cramped { 0.1 } else { 0.7 } * m.gap, 0.5 * m.gap);
     let head = Rect {
         h: m.line,
@@ -93,7 +96,7 @@ pub(in crate::stage) fn draw(
         harm,
         harm_tone: wrong,
         is_outdated: context.changes.is_gone(&last),
-        is_initial: last.write().is_some() && now.is_set_up(last.invoked),
+        is_initial: last.write().is_some() && moment.is_set_up(last.invoked),
     };
     screen.draw_status(pen, head, at.w);
     match last.action {
@@ -106,7 +109,7 @@ pub(in crate::stage) fn draw(
 struct PersonScreen<'a> {
     client: &'a ClientView,
     /// The client's last operation.
-    last: Exchange,
+    last: RequestProgress,
     /// The violation that this operation is the victim of, and the class of the words about that.
     harm: Option<&'a Violation>,
     harm_tone: &'static str,
@@ -119,14 +122,14 @@ struct PersonScreen<'a> {
 impl PersonScreen<'_> {
     /// The first line: how the operation ended, or the promise that it broke.
     fn draw_status(&self, pen: &mut Pen<'_>, head: Rect, screen_width: f64) {
-        let (last, harm, wrong, m) = (self.last, self.harm, self.harm_tone, pen.m);
+        let (last, harm, wrong, m) = (self.last, self.harm, self.harm_tone, pen.sizes);
         let is_write = last.write().is_some();
         let (tone, status) = status(&last);
         let (tone, status) = match harm {
             Some(_) if is_write => (wrong, tr!("saved, but lost")),
             Some(violation) => (wrong, tr(violation.promise.title())),
             None if self.is_initial => ("t-muted", tr!(context: "on a person’s screen", "balance")),
-            None if self.is_outdated && last.ended == Some(Outcome::Answered) => {
+            None if self.is_outdated && last.outcome == Some(Outcome::Answered) => {
                 (tone, tr!(context: "on a person’s screen", "saw earlier"))
             }
             None => (tone, status),
@@ -148,19 +151,21 @@ impl PersonScreen<'_> {
     }
 
     fn draw_write(&self, context: &Context<'_>, pen: &mut Pen<'_>, body: Rect, write: WriteId) {
-        let (now, last, harm, m) = (context.now, self.last, self.harm, pen.m);
-        let is_saved = matches!(last.ended, Some(Outcome::Written { .. }));
+        let (moment, last, harm, m) = (context.moment, self.last, self.harm, pen.sizes);
+        let is_saved = matches!(last.outcome, Some(Outcome::Written { .. }));
         let text = if is_saved {
-            now.written(write)
+            moment.result_label(write)
         } else {
-            now.requested(write)
+            moment.request_label(write)
         };
         let text = match last.action {
-            Action::Write { key, .. } => now.labelled(key, text, body.w / m.small - 1.0),
+            Action::Write { key, .. } => {
+                moment.fitted_value_label(key, text, body.w / m.small - 1.0)
+            }
             Action::Read { .. } => text,
         };
         let is_long = width(&text, Face::Plain, m.small) > 0.7 * body.w;
-        let at = if stopwatch::is_wanted(now) && !self.is_initial {
+        let at = if stopwatch::is_wanted(moment) && !self.is_initial {
             stopwatch::draw(context, pen, body, &last)
         } else if is_long {
             body
@@ -170,7 +175,7 @@ impl PersonScreen<'_> {
         pill(
             pen,
             at,
-            &(text, Some(now.hue(write))),
+            &(text, Some(moment.hue(write))),
             is_saved && harm.is_none(),
         );
         if harm.is_some() {
@@ -179,26 +184,28 @@ impl PersonScreen<'_> {
     }
 
     fn draw_read(&self, context: &Context<'_>, pen: &mut Pen<'_>, body: Rect, keys: KeySet) {
-        let (now, last, harm) = (context.now, self.last, self.harm);
+        let (moment, last, harm) = (context.moment, self.last, self.harm);
         let above_price = harm
             .is_none()
             .then(|| stopwatch::draw_below_read(context, pen, body, &last));
         let body = above_price.flatten().unwrap_or(body);
-        match harm.and_then(|violation| WrongRead::of(now, violation, last.op)) {
-            Some(harm) => self.draw_wrong_read(now, pen, body, harm),
-            None if last.ended == Some(Outcome::Answered) => self.draw_values(now, pen, body, keys),
+        match harm.and_then(|violation| WrongRead::of(moment, violation, last.op)) {
+            Some(harm) => self.draw_wrong_read(moment, pen, body, harm),
+            None if last.outcome == Some(Outcome::Answered) => {
+                self.draw_values(moment, pen, body, keys)
+            }
             None => pen.value(
                 "t-muted",
                 body,
-                if last.ended.is_none() { "?" } else { "–" },
+                if last.outcome.is_none() { "?" } else { "–" },
             ),
         }
     }
 
     /// What the client saw, beside what makes that wrong.
-    fn draw_wrong_read(&self, now: &Moment<'_>, pen: &mut Pen<'_>, body: Rect, harm: WrongRead) {
-        let (wrong, m) = (self.harm_tone, pen.m);
-        let seen = |key: KeyId| self.seen(now, key);
+    fn draw_wrong_read(&self, moment: &Moment<'_>, pen: &mut Pen<'_>, body: Rect, harm: WrongRead) {
+        let (wrong, m) = (self.harm_tone, pen.sizes);
+        let seen = |key: KeyId| self.seen(moment, key);
         let (upper, lower) = (body.cell(1, 2, 0), body.cell(1, 2, 1));
         match harm {
             WrongRead::OwnWrite(key, wrote) => {
@@ -223,9 +230,9 @@ impl PersonScreen<'_> {
             WrongRead::Gap { missing, shown } => {
                 let gap = upper.inset(0.0, 0.15 * m.gap);
                 pen.rect(&format!("gap {wrong}"), gap, 0.8 * m.gap);
-                let words = match &self.labelled(now, missing, gap.w / m.small)[..] {
+                let words = match &self.labelled(moment, missing, gap.w / m.small)[..] {
                     [(old, _)] if self.has_seen(missing) => old.clone(),
-                    _ => tr!("{key} missing", key = now.names.key(missing)),
+                    _ => tr!("{key} missing", key = moment.names.key(missing)),
                 };
                 pen.note(wrong, gap, TextAnchor::Middle, &words);
                 row(pen, lower, "", &seen(shown));
@@ -241,9 +248,9 @@ impl PersonScreen<'_> {
                     pen,
                     Rect::new(body.x, body.y + m.line, body.w, body.h - m.line),
                     "",
-                    &match now.structure.keys {
+                    &match moment.structure.keys {
                         1 => seen(key),
-                        _ => self.labelled(now, key, body.w / m.small),
+                        _ => self.labelled(moment, key, body.w / m.small),
                     },
                 );
             }
@@ -251,12 +258,12 @@ impl PersonScreen<'_> {
     }
 
     /// What a read returned, with a cell for each key.
-    fn draw_values(&self, now: &Moment<'_>, pen: &mut Pen<'_>, body: Rect, keys: KeySet) {
-        let size = pen.m.small;
+    fn draw_values(&self, moment: &Moment<'_>, pen: &mut Pen<'_>, body: Rect, keys: KeySet) {
+        let size = pen.sizes.small;
         let keys: Vec<KeyId> = keys.iter().take(KEYS_MAX).collect();
         let seen = |key: KeyId| match keys.len() {
-            1 => self.labelled(now, key, 0.84 * body.w / size),
-            _ => self.seen(now, key),
+            1 => self.labelled(moment, key, 0.84 * body.w / size),
+            _ => self.seen(moment, key),
         };
         let rows = keys.len().min(2);
         let values = keys.iter().flat_map(|key| seen(*key));
@@ -268,7 +275,7 @@ impl PersonScreen<'_> {
         };
         for (i, key) in keys.iter().enumerate() {
             let is_named = keys.len() == 2 && seen(*key).iter().all(|(text, _)| text.len() < 5);
-            let name = if is_named { now.names.key(*key) } else { "" };
+            let name = if is_named { moment.names.key(*key) } else { "" };
             row(
                 pen,
                 body.cell(keys.len().div_ceil(2), rows, i),
@@ -279,9 +286,9 @@ impl PersonScreen<'_> {
     }
 
     /// The value that the client saw for a key, and its siblings.
-    fn seen(&self, now: &Moment<'_>, key: KeyId) -> Vec<Shown> {
-        let all = Moment::all_held(&self.client.seen, &self.client.siblings, key);
-        all.map(|held| shown(now, key, held)).collect()
+    fn seen(&self, moment: &Moment<'_>, key: KeyId) -> Vec<Shown> {
+        let all = Moment::values_with_siblings(&self.client.seen, &self.client.siblings, key);
+        all.map(|held| shown(moment, key, held)).collect()
     }
 
     fn has_seen(&self, key: KeyId) -> bool {
@@ -289,31 +296,31 @@ impl PersonScreen<'_> {
     }
 
     /// What the client saw. A single value has its key's name before it, if both fit.
-    fn labelled(&self, now: &Moment<'_>, key: KeyId, width_em: f64) -> Vec<Shown> {
-        let mut seen = self.seen(now, key);
+    fn labelled(&self, moment: &Moment<'_>, key: KeyId, width_em: f64) -> Vec<Shown> {
+        let mut seen = self.seen(moment, key);
         if let [(value, _)] = &mut seen[..]
             && self.has_seen(key)
         {
-            *value = now.labelled(key, std::mem::take(value), width_em - 1.0);
+            *value = moment.fitted_value_label(key, std::mem::take(value), width_em - 1.0);
         }
         seen
     }
 }
 
 /// What a key holds, in words.
-pub(in crate::stage) fn shown(now: &Moment<'_>, key: KeyId, held: Held) -> Shown {
+pub(in crate::stage) fn shown(moment: &Moment<'_>, key: KeyId, held: Held) -> Shown {
     let text = match held.value {
-        Value::Absent if now.structure.keys > 1 => {
-            tr!(context: "a key has no value", "no {key}", key = now.names.key(key))
+        Value::Absent if moment.structure.keys > 1 => {
+            tr!(context: "a key has no value", "no {key}", key = moment.names.key(key))
         }
-        value => now.shown(key, value),
+        value => moment.value_label(key, value),
     };
-    (text, now.hue_of_answer(key, held, now.happened))
+    (text, moment.hue_of_answer(key, held, moment.happened))
 }
 
 /// Values side by side, after a word.
 fn row(pen: &mut Pen<'_>, mut at: Rect, word: &str, values: &[Shown]) {
-    let m = pen.m;
+    let m = pen.sizes;
     if !word.is_empty() {
         // Short words get the same room, so that the values of two rows are in line.
         let w = width(word, Face::Plain, m.small).max(3.0 * m.small) + 0.5 * m.gap;
@@ -334,7 +341,7 @@ fn row(pen: &mut Pen<'_>, mut at: Rect, word: &str, values: &[Shown]) {
 
 /// A value on its colour. If it is not certain, it is only outlined in that colour.
 fn pill(pen: &mut Pen<'_>, at: Rect, (text, hue): &Shown, is_certain: bool) {
-    let (m, hue) = (pen.m, class_of(*hue));
+    let (m, hue) = (pen.sizes, hue_class_or_grey(*hue));
     let (body, ink) = if is_certain {
         ("pill", "on-hue")
     } else {

@@ -1,19 +1,19 @@
 //! The price of a write, on the writer's screen: the time until "done", beside the time before the visitor's change.
 
+use narration::quantity::wait_words;
 use replication::trace::Outcome;
+use run_index::{Moment, RequestProgress};
 use text::tr;
 
-use crate::picture::geometry::{Rect, path};
-use crate::picture::label::{Face, TextAnchor, width};
-use crate::quantity::wait_words;
-use crate::query::moment::Moment;
-use crate::query::requests::exchange::Exchange;
+use crate::appearance::Appearance;
+use crate::shapes::geometry::{Rect, path};
+use crate::shapes::label::{Face, TextAnchor, width};
 use crate::stage::Context;
 use crate::stage::pen::{Pen, Style};
 
 /// Whether the wait is the point: if the options say so, or if the rule for "done" is all that a visitor chooses.
-pub(in crate::stage) fn is_wanted(now: &Moment<'_>) -> bool {
-    now.shows.stopwatch || now.run.scenario().knobs == ["/protocol/ack/mode"]
+pub(in crate::stage) fn is_wanted(moment: &Moment<'_>) -> bool {
+    moment.display.stopwatch || moment.run.scenario().knobs == ["/protocol/ack/mode"]
 }
 
 /// Draws it at the lower edge of `within`, and returns the room that is left above.
@@ -21,14 +21,18 @@ pub(in crate::stage) fn draw(
     context: &Context<'_>,
     pen: &mut Pen<'_>,
     within: Rect,
-    write: &Exchange,
+    write: &RequestProgress,
 ) -> Rect {
-    let (now, m) = (context.now, pen.m);
-    let records = now.run.records();
+    let (moment, m) = (context.moment, pen.sizes);
+    let records = moment.run.records();
     let start_us = records[write.invoked.index()].at.0;
-    let end = now.index.op(write.op).and_then(|facts| facts.ended);
-    let whole_us = end.map_or(now.now_us, |(end, _)| records[end.index()].at.0) - start_us;
-    let waited_us = now.since_us(start_us).min(whole_us);
+    let end = moment
+        .index
+        .requests
+        .get(write.op)
+        .and_then(|facts| facts.end);
+    let whole_us = end.map_or(moment.now_us, |end| end.at_us) - start_us;
+    let waited_us = moment.elapsed_us(start_us).min(whole_us);
 
     let line = Rect {
         y: within.bottom() - 1.1 * m.name,
@@ -63,7 +67,7 @@ pub(in crate::stage) fn draw(
         };
         pen.rect("amount", bar, 0.5 * bar.h);
         pen.rect(
-            &format!("elapsed {}", context.now.hue_class(write.write())),
+            &format!("elapsed {}", context.moment.hue_class(write.write())),
             used,
             0.5 * bar.h,
         );
@@ -95,18 +99,19 @@ pub(in crate::stage) fn draw_below_read(
     context: &Context<'_>,
     pen: &mut Pen<'_>,
     within: Rect,
-    read: &Exchange,
+    read: &RequestProgress,
 ) -> Option<Rect> {
-    let (now, m) = (context.now, pen.m);
-    let write = now.index.op(context.earlier_wait?.op)?;
-    let previous = now
+    let (moment, m) = (context.moment, pen.sizes);
+    let write = moment.index.requests.get(context.earlier_wait?.op)?;
+    let previous = moment
         .index
-        .ops_back(read.op.client, read.invoked.index())
+        .requests
+        .newest_first(read.op.client, read.invoked.index())
         .next()?;
-    let (end, Outcome::Written { .. }) = write.ended.filter(|_| previous == write)? else {
-        return None;
-    };
-    let time = wait_words(now.record(end)?.at.0 - now.record(write.invoked)?.at.0);
+    let end = write
+        .end
+        .filter(|end| previous == write && matches!(end.outcome, Outcome::Written { .. }))?;
+    let time = wait_words(end.at_us - write.start_us);
     let h = 1.2 * m.small;
     let line = Rect {
         y: within.bottom() - h,

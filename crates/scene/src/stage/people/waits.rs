@@ -4,14 +4,12 @@ use replication::primitives::ids::{ClientId, NodeId};
 use replication::run::NodeView;
 use replication::scenario::Ack;
 use replication::trace::Kind;
+use run_index::{AckSlot, Acks, Moment, has_default_names};
 use text::{tr, trn};
 
-use crate::layout::has_usual_names;
-use crate::picture::geometry::{Point, Rect};
-use crate::picture::glyphs;
-use crate::picture::label::{Face, TextAnchor, lines, width};
-use crate::query::moment::Moment;
-use crate::query::requests::waits::{AckSlot, Acks};
+use crate::shapes::geometry::{Point, Rect};
+use crate::shapes::glyphs;
+use crate::shapes::label::{Face, TextAnchor, lines, width};
 use crate::stage::Context;
 use crate::stage::pen::{Pen, Style, classes};
 
@@ -32,43 +30,41 @@ struct NamedSlot {
 
 /// Whether a leader's last write had ended before another leader took over. Its ticks would seem to say that the others still
 /// follow this one.
-fn is_from_before_failover(now: &Moment<'_>, node: &NodeView, acks: &Acks) -> bool {
-    let ended = acks
-        .write
-        .and_then(|write| now.index.op(now.index.write(write)?.op)?.ended);
-    let promoted = now.last_turn(|kind| matches!(kind, Kind::Promoted { .. }));
+fn is_from_before_failover(moment: &Moment<'_>, node: &NodeView, acks: &Acks) -> bool {
+    let ended = acks.write.and_then(|write| moment.request_of(write)?.end);
+    let promoted = moment.last_state_change(|kind| matches!(kind, Kind::Promoted { .. }));
     let replaced = promoted.filter(|record| {
-        now.structure.has_one_log()
+        moment.structure.has_one_log()
             && !matches!(record.kind, Kind::Promoted { node: leader, .. } if leader == node.id)
     });
     ended
         .zip(replaced)
-        .is_some_and(|((ended, _), promoted)| ended < promoted.seq)
+        .is_some_and(|(end, promoted)| end.seq < promoted.seq)
 }
 
 impl Wait {
     /// The copies that a leader waits for. The slots stay filled by the last write until the next one sets off.
-    pub fn of_leader(now: &Moment<'_>, node: &NodeView) -> Option<Wait> {
+    pub fn of_leader(moment: &Moment<'_>, node: &NodeView) -> Option<Wait> {
         // A new leader gets them with its first write.
-        let is_new = node.id.0 > 0 && !now.has_many_leaders();
-        let acks = Acks::at_leader(now, node).filter(|acks| !is_new || acks.write.is_some())?;
-        (!is_from_before_failover(now, node, &acks)).then(|| Wait::new(now, &acks))
+        let is_new = node.id.0 > 0 && !moment.is_multi_leader();
+        let acks = Acks::at_leader(moment, node).filter(|acks| !is_new || acks.write.is_some())?;
+        (!is_from_before_failover(moment, node, &acks)).then(|| Wait::new(moment, &acks))
     }
 
     /// Without a leader: the copies that a client's write waits for. The last writer keeps its slots until it
     /// reads. Before the first write, the first client has them.
     pub fn of_writer(context: &Context<'_>, client: ClientId) -> Option<Wait> {
-        let now = context.now;
+        let moment = context.moment;
         let own = context.last[usize::from(client.0)];
-        let under_way = own.filter(|last| last.write().is_some() && last.ended.is_none());
+        let under_way = own.filter(|last| last.write().is_some() && last.outcome.is_none());
         let write = under_way.or(context.quorums.last_write);
         let has_slots = match write {
             Some(_) if own.is_some_and(|last| last.write().is_none()) => false,
             Some(write) => write.op.client == client,
             None => client.0 == 0,
         };
-        (has_slots && now.is_leaderless())
-            .then(|| Wait::new(now, &Acks::without_leader(now, write.as_ref())))
+        (has_slots && moment.is_leaderless())
+            .then(|| Wait::new(moment, &Acks::without_leader(moment, write.as_ref())))
     }
 
     fn widest_name(&self, size: f64) -> f64 {
@@ -80,7 +76,7 @@ impl Wait {
     }
 
     fn draw_grid(&self, pen: &mut Pen<'_>, all: Rect, (columns, rows): (usize, usize)) {
-        let size = pen.m.small;
+        let size = pen.sizes.small;
         for (place, slot) in self.slots.iter().enumerate() {
             let at = all.cell(columns, rows, place).grown(-0.1 * size);
             slot.draw(pen, at, self.widest_name(size));
@@ -97,17 +93,17 @@ impl Wait {
         self.words.clone_from(&self.short);
     }
 
-    fn new(now: &Moment<'_>, acks: &Acks) -> Wait {
+    fn new(moment: &Moment<'_>, acks: &Acks) -> Wait {
         let named = |AckSlot { copy, is_filled }| {
             // A promoted follower is no longer called a follower.
             let copy = copy.map(|it| {
-                if acks.leader == Some(it) && has_usual_names(now.run.scenario()) {
+                if acks.leader == Some(it) && has_default_names(moment.run.scenario()) {
                     NodeId(0)
                 } else {
                     it
                 }
             });
-            let names = match copy.map(|copy| now.names.node(copy)) {
+            let names = match copy.map(|copy| moment.names.node(copy)) {
                 Some(name) => [name.to_owned(), abbreviated(name)],
                 None => [
                     tr!(context: "a slot that any copy can fill", "any").to_owned(),
@@ -120,7 +116,8 @@ impl Wait {
         let words = match acks.leader {
             Some(_) if need == 1 => tr!("waits for nobody").to_owned(),
             Some(_)
-                if now.run.settings().ack == Ack::Quorum && need == now.structure.majority() =>
+                if moment.run.settings().ack == Ack::Quorum
+                    && need == moment.structure.majority() =>
             {
                 tr!("waits for a majority").to_owned()
             }
@@ -138,7 +135,7 @@ impl Wait {
 
     /// Draws the slots at the lower edge of `within`, as near to `x` as they fit, and the words above them.
     pub fn draw(&self, pen: &mut Pen<'_>, within: Rect, x: f64) {
-        let m = pen.m;
+        let m = pen.sizes;
         let near = |w: f64| (x - 0.5 * w).min(within.right() - w).max(within.x);
         let per_row = ((within.w / (1.3 * m.small)) as usize).max(1);
         let rows = self
@@ -186,7 +183,7 @@ impl NamedSlot {
     /// If there is no room for both, the name counts more than the check mark. All slots go by the `widest` name, so that
     /// they look alike.
     fn draw(&self, pen: &mut Pen<'_>, at: Rect, widest: f64) {
-        let size = pen.m.small;
+        let size = pen.sizes.small;
         let is_abbreviated = widest + 0.1 * size > at.w;
         let filled = [(self.is_filled, "filled")];
         pen.rect(&classes("slot", &filled), at, 0.5 * at.h.min(at.w));

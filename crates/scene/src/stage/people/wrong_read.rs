@@ -1,14 +1,16 @@
 //! What makes a read wrong, in the terms of a person's screen.
 
+use narration::Wording;
 use replication::primitives::ids::{KeyId, OpId};
 use replication::promise::{Promise, Violation};
 use replication::trace::{Action, Kind};
+use run_index::Moment;
 
 use super::screen::{Shown, shown};
-use crate::query::moment::Moment;
+use crate::appearance::Appearance;
 
 /// What was wrong with a read.
-pub(in crate::stage) enum WrongRead {
+pub(crate) enum WrongRead {
     /// It misses this write of the reader's own.
     OwnWrite(KeyId, Shown),
     /// The reader had seen this newer value before.
@@ -30,14 +32,17 @@ impl WrongRead {
         }
     }
 
-    pub fn of(now: &Moment<'_>, violation: &Violation, read: OpId) -> Option<WrongRead> {
+    pub fn of(moment: &Moment<'_>, violation: &Violation, read: OpId) -> Option<WrongRead> {
         let Kind::Saw {
             key, held: last, ..
-        } = now.record(violation.at)?.kind
+        } = moment.record(violation.at)?.kind
         else {
             return None;
         };
-        let mut evidence = violation.evidence.iter().filter_map(|seq| now.record(*seq));
+        let mut evidence = violation
+            .evidence
+            .iter()
+            .filter_map(|seq| moment.record(*seq));
         let pictured = evidence.find_map(|record| match (violation.promise, record.kind) {
             (
                 Promise::ReadYourWrites,
@@ -47,10 +52,10 @@ impl WrongRead {
                 },
             ) if op.client == read.client => Some(WrongRead::OwnWrite(
                 key,
-                (now.written(write), Some(now.hue(write))),
+                (moment.result_label(write), Some(moment.hue(write))),
             )),
             (Promise::MonotonicReads, Kind::Saw { op, held, .. }) if op != read => {
-                Some(WrongRead::WentBack(key, shown(now, key, held)))
+                Some(WrongRead::WentBack(key, shown(moment, key, held)))
             }
             (
                 Promise::ConsistentPrefix,

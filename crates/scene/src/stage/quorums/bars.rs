@@ -5,8 +5,8 @@ use text::tr;
 
 use super::inequality::{Inequality, Other, QuorumSize};
 use super::write_class;
-use crate::picture::geometry::{Rect, path};
-use crate::picture::label::{Face, TextAnchor, width};
+use crate::shapes::geometry::{Rect, path};
+use crate::shapes::label::{Face, TextAnchor, width};
 use crate::stage::Context;
 use crate::stage::pen::{Pen, Style};
 
@@ -20,7 +20,7 @@ struct Bar {
 
 /// Draws the bars and their verdict, if the stage has room for them.
 pub(in crate::stage) fn draw(context: &Context<'_>, pen: &mut Pen<'_>) {
-    let (layout, m) = (context.layout, pen.m);
+    let (layout, m) = (context.layout, pen.sizes);
     if layout.bars.h == 0.0 {
         return;
     }
@@ -50,7 +50,7 @@ pub(in crate::stage) fn draw(context: &Context<'_>, pen: &mut Pen<'_>) {
     };
     let inequality = Inequality::on_stage(context);
     draw_bars(context, pen, bars, &inequality);
-    if context.now.shows.verdicts {
+    if context.moment.display.verdicts {
         let (tone, sum, verdict) = inequality.verdict();
         let sum_w = pen.text(
             Style(Face::Title, m.name, &format!("quorum-sum {tone}")),
@@ -97,14 +97,14 @@ fn draw_bars(context: &Context<'_>, pen: &mut Pen<'_>, at: Rect, inequality: &In
         inequality.other_copies(),
         inequality.n,
     );
-    let (m, step) = (pen.m, at.w / f64::from(n));
+    let (m, step) = (pen.sizes, at.w / f64::from(n));
     let cells = |from: u8, count: u8| Rect {
         x: at.x + f64::from(from) * step,
         w: f64::from(count) * step,
         ..at
     };
     match inequality.shared() {
-        _ if inequality.caveat.is_some() || other == 0 || !context.now.shows.verdicts => {}
+        _ if inequality.caveat.is_some() || other == 0 || !context.moment.display.verdicts => {}
         0 => {
             let x = cells(w, n - w - other).centre().x;
             pen.path("quorum-gap", path("M# #v#", &[x, at.y, at.h]));
@@ -131,7 +131,7 @@ fn draw_bars(context: &Context<'_>, pen: &mut Pen<'_>, at: Rect, inequality: &In
     let write = Bar {
         size: inequality.write,
         is_read: false,
-        classes: context.quorums.write_class(context.now),
+        classes: context.quorums.write_class(context.moment),
     };
     let (first, second) = match inequality.other {
         Other::Read(size) => {
@@ -147,7 +147,7 @@ fn draw_bars(context: &Context<'_>, pen: &mut Pen<'_>, at: Rect, inequality: &In
         }
         // The earlier write comes first.
         Other::Write(size) => {
-            let classes = write_class(context.now, context.quorums.rival);
+            let classes = write_class(context.moment, context.quorums.rival);
             (
                 Bar {
                     size,
@@ -169,7 +169,7 @@ fn draw_bars(context: &Context<'_>, pen: &mut Pen<'_>, at: Rect, inequality: &In
 impl Bar {
     /// Draws it at one end of a row, whose cells are `step` wide.
     fn draw(&self, pen: &mut Pen<'_>, row: Rect, step: f64, anchor: TextAnchor) {
-        let (m, (side, ink)) = (pen.m, &self.classes);
+        let (m, (side, ink)) = (pen.sizes, &self.classes);
         let w = f64::from(self.size.copies) * step;
         let (x, rest_x) = match anchor {
             TextAnchor::Start => (row.x, row.x + w),

@@ -5,10 +5,9 @@ use replication::scenario::{
     Act, ClientOperation, Does, Intervention, Quorum, QuorumScope, Scenario,
 };
 use replication::trace::{Kind, Outcome};
+use run_index::{Moment, RequestProgress};
 use text::{tr, trn};
 
-use crate::query::moment::Moment;
-use crate::query::requests::exchange::Exchange;
 use crate::stage::Context;
 use crate::stage::people::screen;
 use crate::stage::replicas::changed::has_lost;
@@ -44,8 +43,8 @@ pub(in crate::stage) enum Other {
 
 impl Inequality {
     /// W + R > N for the settings.
-    pub fn of_settings(now: &Moment<'_>) -> Inequality {
-        let settings = now.run.settings();
+    pub fn of_settings(moment: &Moment<'_>) -> Inequality {
+        let settings = moment.run.settings();
         let caveat = if settings.sloppy {
             Some(tr!("no promise: the quorum is sloppy"))
         } else if [settings.write_quorum, settings.read_quorum] != [QuorumScope::All; 2] {
@@ -54,30 +53,32 @@ impl Inequality {
             None
         };
         let size = |scope, usual| QuorumSize {
-            copies: Quorum::new(scope, usual, KeyId(0), NodeId(0), now.structure)
+            copies: Quorum::new(scope, usual, KeyId(0), NodeId(0), moment.structure)
                 .need()
-                .min(now.structure.copies),
+                .min(moment.structure.copies),
             is_own: false,
         };
         Inequality {
             write: size(settings.write_quorum, settings.w),
             other: Other::Read(size(settings.read_quorum, settings.r)),
-            n: now.structure.copies,
+            n: moment.structure.copies,
             caveat,
         }
     }
 
     /// That of the operations whose quorums are on the stage. The settings stand in for one that has not begun.
     pub fn on_stage(context: &Context<'_>) -> Inequality {
-        let Context { now, quorums, .. } = context;
-        let usual = Inequality::of_settings(now);
+        let Context {
+            moment, quorums, ..
+        } = context;
+        let usual = Inequality::of_settings(moment);
         let other = match usual.other {
-            _ if quorums.rival.is_some() => Other::Write(usual.write.of(now, quorums.rival)),
-            Other::Read(size) if has_reads(now) => Other::Read(size.of(now, quorums.read)),
+            _ if quorums.rival.is_some() => Other::Write(usual.write.of(moment, quorums.rival)),
+            Other::Read(size) if has_reads(moment) => Other::Read(size.of(moment, quorums.read)),
             _ => Other::Nothing,
         };
         let mut it = Inequality {
-            write: usual.write.of(now, quorums.last_write),
+            write: usual.write.of(moment, quorums.last_write),
             other,
             ..usual
         };
@@ -183,14 +184,14 @@ impl Inequality {
 
 impl QuorumSize {
     /// That of a request, where `self` is that of the settings. After a change of the settings, only a new request counts.
-    fn of(self, now: &Moment<'_>, request: Option<Exchange>) -> QuorumSize {
-        let changed = now.last_turn(|kind| matches!(kind, Kind::Changed { .. }));
+    fn of(self, moment: &Moment<'_>, request: Option<RequestProgress>) -> QuorumSize {
+        let changed = moment.last_state_change(|kind| matches!(kind, Kind::Changed { .. }));
         let request = request.filter(|it| changed.is_none_or(|changed| changed.seq < it.invoked));
         // The scenario knows it before the request has reached its coordinator, and after a failure.
-        let own = request.and_then(|it| act(now.run.scenario(), it.op)?.quorum);
+        let own = request.and_then(|it| act(moment.run.scenario(), it.op)?.quorum);
         let copies = own
             .or(request.and_then(|it| it.need))
-            .map_or(self.copies, |copies| copies.min(now.structure.copies));
+            .map_or(self.copies, |copies| copies.min(moment.structure.copies));
         QuorumSize {
             copies,
             is_own: copies != self.copies,
@@ -217,8 +218,8 @@ fn act(scenario: &Scenario, op: OpId) -> Option<&Act> {
 }
 
 /// Whether anybody reads in this run, or may.
-fn has_reads(now: &Moment<'_>) -> bool {
-    let scenario = now.run.scenario();
+fn has_reads(moment: &Moment<'_>) -> bool {
+    let scenario = moment.run.scenario();
     let is_read = |act: &Act| matches!(act.deed, ClientOperation::Read(_));
     let is_planned = scenario.clients.iter().any(|client| match &client.does {
         Does::Steps(steps) => steps.iter().any(|step| is_read(&step.act)),
@@ -230,21 +231,28 @@ fn has_reads(now: &Moment<'_>) -> bool {
 
 /// Why the overlap does not protect the operations on the stage, if it does not.
 fn exception(context: &Context<'_>) -> Option<&'static str> {
-    let Context { now, quorums, .. } = context;
+    let Context {
+        moment, quorums, ..
+    } = context;
     let write = quorums.last_write?;
-    let is_lost = |it: &Exchange| screen::harm(context, it).is_some();
+    let is_lost = |it: &RequestProgress| screen::harm(context, it).is_some();
     if is_lost(&write) || quorums.rival.as_ref().is_some_and(is_lost) {
         return Some(tr!("but a write is lost"));
     }
     let read = quorums.read?;
-    let ended = now.index.op(write.op)?.ended;
-    if !matches!(ended, Some((end, Outcome::Written { .. })) if end < read.invoked) {
+    let end = moment
+        .index
+        .requests
+        .get(write.op)?
+        .end_within(read.invoked.index());
+    if !end.is_some_and(|end| matches!(end.outcome, Outcome::Written { .. })) {
         return quorums.write.map(|_| tr!("but the write was not “done”"));
     }
     let id = write.write()?;
-    let mut counted = now
+    let mut counted = moment
         .replicas()
         .filter(|it| write.heard.contains(Place::Node(it.id)));
-    (screen::harm(context, &read).is_some() && counted.any(|it| has_lost(now, &write, it.id, id)))
-        .then(|| tr!("but a copy has lost the write"))
+    (screen::harm(context, &read).is_some()
+        && counted.any(|it| has_lost(moment, &write, it.id, id)))
+    .then(|| tr!("but a copy has lost the write"))
 }

@@ -7,17 +7,15 @@ pub(super) mod inequality;
 use replication::primitives::ids::{KeyId, NodeId, Place};
 use replication::scenario::Does;
 use replication::trace::{Action, Kind};
+use run_index::{Moment, Participants, Request, RequestProgress};
 use text::tr;
 
 use super::Context;
 use super::pen::{Pen, Style, classes};
 use super::replicas::changed::Changes;
-use crate::picture::geometry::Rect;
-use crate::picture::label::{Face, TextAnchor, width};
-use crate::query::indexes::trace_index::OpFacts;
-use crate::query::moment::Moment;
-use crate::query::requests::exchange::Exchange;
-use crate::query::story::focus::Focus;
+use crate::appearance::Appearance;
+use crate::shapes::geometry::Rect;
+use crate::shapes::label::{Face, TextAnchor, width};
 
 /// How many operations of each client are searched for the last write and the last read.
 const OPS_BACK_MAX: usize = 200;
@@ -25,52 +23,54 @@ const OPS_BACK_MAX: usize = 200;
 /// The write and the read whose quorums are drawn.
 #[derive(Default)]
 pub(super) struct Quorums {
-    pub write: Option<Exchange>,
-    pub read: Option<Exchange>,
+    pub write: Option<RequestProgress>,
+    pub read: Option<RequestProgress>,
     /// The last write, even if its quorum is no longer drawn.
-    pub last_write: Option<Exchange>,
+    pub last_write: Option<RequestProgress>,
     /// An earlier write to the same key, which takes the place of the read: one that is lost, or another person's if nobody
     /// has read since.
-    pub rival: Option<Exchange>,
+    pub rival: Option<RequestProgress>,
 }
 
 impl Quorums {
     /// The classes of what stands for W, and of the words on it.
-    pub fn write_class(&self, now: &Moment<'_>) -> (String, String) {
-        write_class(now, self.write.or(self.last_write))
+    pub fn write_class(&self, moment: &Moment<'_>) -> (String, String) {
+        write_class(moment, self.write.or(self.last_write))
     }
 
     /// The last read and the last write to a key that it asks for, until the next write sets off.
     ///
     /// If a read is in focus, that read and the last write that was done before it. If it
     /// goes back behind another read, that write need not be done. It is a write to the key whose value was too old.
-    pub fn of(now: &Moment<'_>, focus: &Focus) -> Quorums {
-        if !now.is_leaderless() {
+    pub fn of(moment: &Moment<'_>, focus: &Participants) -> Quorums {
+        if !moment.is_leaderless() {
             return Quorums::default();
         }
-        let mut evidence = focus.evidence.iter().filter_map(|seq| now.record(*seq));
+        let mut evidence = focus.evidence.iter().filter_map(|seq| moment.record(*seq));
         let went_back =
             evidence.any(|it| matches!(it.kind, Kind::Saw { op, .. } if Some(op) != focus.op));
         let stale_key = focus
             .evidence
             .iter()
-            .find_map(|seq| match now.record(*seq)?.kind {
+            .find_map(|seq| match moment.record(*seq)?.kind {
                 Kind::Served { op, key, .. } if Some(op) == focus.op => Some(key),
                 _ => None,
             });
-        let wrong = focus.op.and_then(|op| now.index.op(op));
-        let wrong = wrong.filter(|facts| facts.invoked.index() < now.happened);
-        let newest = |is_wanted: &dyn Fn(&OpFacts) -> bool| {
-            let each = now.clients().iter().filter_map(|client| {
-                now.index
-                    .ops_back(client.id, now.happened)
+        let wrong = focus.op.and_then(|op| moment.index.requests.get(op));
+        let wrong = wrong.filter(|facts| facts.invoked.index() < moment.happened);
+        let newest = |is_wanted: &dyn Fn(&Request) -> bool| {
+            let each = moment.clients().iter().filter_map(|client| {
+                moment
+                    .index
+                    .requests
+                    .newest_first(client.id, moment.happened)
                     .take(OPS_BACK_MAX)
-                    .find(|facts| is_wanted(facts) && !now.is_set_up(facts.invoked))
+                    .find(|facts| is_wanted(facts) && !moment.is_set_up(facts.invoked))
             });
             each.max_by_key(|facts| facts.invoked)
         };
         let ends_before =
-            |one: &OpFacts, other: &OpFacts| one.ended.is_some_and(|(end, _)| end < other.invoked);
+            |one: &Request, other: &Request| one.end.is_some_and(|end| end.seq < other.invoked);
         let read = wrong.or_else(|| {
             let write = newest(&|facts| key_written(facts).is_some());
             newest(&|facts| key_written(facts).is_none())
@@ -83,24 +83,26 @@ impl Quorums {
             _ => true,
         };
         let write = newest(&|write| {
-            let is_before = |read: &OpFacts| {
+            let is_before = |read: &Request| {
                 ends_before(write, read) || went_back && write.invoked < read.invoked
             };
             key_written(write).is_some_and(is_asked) && wrong.is_none_or(is_before)
         });
-        let read =
-            read.and_then(|read| Exchange::of(now, read.invoked, write.and_then(key_written)));
-        let write = write.and_then(|write| Exchange::of(now, write.invoked, None));
+        let read = read.and_then(|read| {
+            RequestProgress::of(moment, read.invoked, write.and_then(key_written))
+        });
+        let write = write.and_then(|write| RequestProgress::of(moment, write.invoked, None));
         let rival = write.and_then(|write| {
-            let on_screen = || newest_of_others(now, &write).filter(|_| read.is_none());
+            let on_screen = || newest_of_others(moment, &write).filter(|_| read.is_none());
             let lost = focus
                 .lost
-                .and_then(|lost| now.index.op(now.index.write(lost)?.op));
+                .and_then(|lost| moment.index.requests.get(moment.index.writes.get(lost)?.op));
             let rival = lost
                 .filter(|it| it.invoked != write.invoked)
                 .or_else(on_screen)?;
-            let is_same_key = key_written(rival) == key_written(now.index.op(write.op)?);
-            Exchange::of(now, rival.invoked, None).filter(|_| is_same_key)
+            let is_same_key =
+                key_written(rival) == key_written(moment.index.requests.get(write.op)?);
+            RequestProgress::of(moment, rival.invoked, None).filter(|_| is_same_key)
         });
         Quorums {
             write,
@@ -118,29 +120,38 @@ impl Quorums {
 }
 
 /// The classes of what stands for the W of a write, and of the words on it. It has the colour of that write.
-pub(super) fn write_class(now: &Moment<'_>, write: Option<Exchange>) -> (String, String) {
+pub(super) fn write_class(moment: &Moment<'_>, write: Option<RequestProgress>) -> (String, String) {
     match write.and_then(|write| write.write()) {
         None => ("by-w".to_owned(), "on-quorum".to_owned()),
         write => (
-            format!("by-w {}", now.hue_class(write)),
-            format!("on-hue {}", now.hue_class(write)),
+            format!("by-w {}", moment.hue_class(write)),
+            format!("on-hue {}", moment.hue_class(write)),
         ),
     }
 }
 
 /// The newest operation of anybody but the writer. Among random requests there is none, because the picture would
 /// change its subject with each of them.
-fn newest_of_others<'a>(now: &'a Moment<'_>, write: &Exchange) -> Option<&'a OpFacts> {
-    let mut people = now.run.scenario().clients.iter();
+fn newest_of_others<'a>(moment: &'a Moment<'_>, write: &RequestProgress) -> Option<&'a Request> {
+    let mut people = moment.run.scenario().clients.iter();
     if people.any(|person| matches!(person.does, Does::Random { .. })) {
         return None;
     }
-    let others = now.clients().iter().filter(|it| it.id != write.op.client);
-    let last = others.filter_map(|client| now.index.ops_back(client.id, now.happened).next());
+    let others = moment
+        .clients()
+        .iter()
+        .filter(|it| it.id != write.op.client);
+    let last = others.filter_map(|client| {
+        moment
+            .index
+            .requests
+            .newest_first(client.id, moment.happened)
+            .next()
+    });
     last.max_by_key(|facts| facts.invoked)
 }
 
-fn key_written(facts: &OpFacts) -> Option<KeyId> {
+fn key_written(facts: &Request) -> Option<KeyId> {
     match facts.action {
         Action::Write { key, .. } => Some(key),
         Action::Read { .. } => None,
@@ -155,13 +166,13 @@ pub(super) fn draw_marks(
 ) -> Vec<&'static str> {
     let (
         Context {
-            now,
+            moment,
             quorums,
             layout,
             ..
         },
         m,
-    ) = (context, pen.m);
+    ) = (context, pen.sizes);
     let (stand, place) = (&layout.nodes[usize::from(node.0)], Place::Node(node));
     if stand.marks.h == 0.0 {
         return Vec::new();
@@ -169,24 +180,25 @@ pub(super) fn draw_marks(
     let has_answered = quorums.read.is_some_and(|read| read.heard.contains(place));
     // With a read's mark, the other one says how the copy was when it answered.
     let until = quorums.read.filter(|_| has_answered).and_then(|read| {
-let mut records = read.records(now).iter();
+let mut records = read.records(moment).iter();
 records.rfind(|record| matches!(record.kind, Kind::Served { node: by, op, .. } if (by, op) == (node, read.op)))
 });
-    let until = until.map_or(now.happened, |served| served.seq.index());
+    let until = until.map_or(moment.happened, |served| served.seq.index());
     let had_stored = |until| {
         quorums
             .write
             .and_then(|write| write.write())
             .is_some_and(|write| {
-                let mut hints = now.nodes()[usize::from(node.0)].hints.iter();
-                now.index.was_stored(write, node, until) || hints.any(|hint| hint.write == write)
+                let mut hints = moment.nodes()[usize::from(node.0)].hints.iter();
+                moment.index.writes.was_stored(write, node, until)
+                    || hints.any(|hint| hint.write == write)
             })
     };
     // A copy that counted for the write stays in its quorum, even if it has lost the write since.
     let had_counted = quorums.write.is_some_and(|write| {
         write.heard.contains(place)
             && write
-                .records(now)
+                .records(moment)
                 .last()
                 .is_some_and(|last| last.seq.index() < until)
     });
@@ -219,16 +231,18 @@ records.rfind(|record| matches!(record.kind, Kind::Served { node: by, op, .. } i
         .iter()
         .all(|word| width(word, Face::Title, m.small) <= cell(0).w);
     let [stored, answered] = if fits { words } else { ["W", "R"] };
-    let (by_w, ink) = context.quorums.write_class(now);
+    let (by_w, ink) = context.quorums.write_class(moment);
     // An empty slot says that a copy has not taken part in an operation. So it needs both.
-    let is_copy = |it: Exchange| match it.action {
-        Action::Write { key, .. } => now.copies(key).contains(&node),
-        Action::Read { keys } => keys.iter().any(|key| now.copies(key).contains(&node)),
+    let is_copy = |it: RequestProgress| match it.action {
+        Action::Write { key, .. } => moment.replicas_of(key).contains(&node),
+        Action::Read { keys } => keys
+            .iter()
+            .any(|key| moment.replicas_of(key).contains(&node)),
     };
     let rival = quorums.rival.filter(|_| quorums.write.is_some());
     let has_rival = (rival.and_then(|it| it.write()))
-        .is_some_and(|it| now.index.was_stored(it, node, now.happened));
-    let (by_rival, rival_ink) = write_class(now, rival);
+        .is_some_and(|it| moment.index.writes.was_stored(it, node, moment.happened));
+    let (by_rival, rival_ink) = write_class(moment, rival);
     let slots = [
         (
             rival,
@@ -254,7 +268,7 @@ records.rfind(|record| matches!(record.kind, Kind::Served { node: by, op, .. } i
             draw_mark(pen, cell(number), classes, word);
         }
     }
-    if !has_stored && had_stored(now.happened) {
+    if !has_stored && had_stored(moment.happened) {
         pen.note(
             "t-muted",
             cell(0),
@@ -285,7 +299,7 @@ fn draw_mark(pen: &mut Pen<'_>, at: Rect, [side, ink]: [&str; 2], word: Option<&
         0.3 * at.h,
     );
     pen.text(
-        Style(Face::Title, pen.m.small, ink),
+        Style(Face::Title, pen.sizes.small, ink),
         at,
         TextAnchor::Middle,
         word.unwrap_or_default(),

@@ -3,15 +3,13 @@
 use replication::primitives::ids::{Change, PartitionId, Position, WriteId};
 use replication::run::NodeView;
 use replication::scenario::Conflicts;
+use run_index::{Logs, Moment, entry_at};
 
-use crate::options::Logs;
-use crate::picture::geometry::Rect;
-use crate::picture::glyphs;
-use crate::picture::label::TextAnchor;
-use crate::picture::tone::Hue;
-use crate::query::moment::Moment;
-use crate::query::replicas::leaders::entry_at;
-use crate::query::story::values::class_of;
+use crate::appearance::{Appearance, hue_class_or_grey};
+use crate::shapes::geometry::Rect;
+use crate::shapes::glyphs;
+use crate::shapes::label::TextAnchor;
+use crate::shapes::tone::Hue;
 use crate::stage::pen::Pen;
 
 /// The most cells in a row.
@@ -60,7 +58,7 @@ impl CellState {
 /// exercise.
 pub(in crate::stage) fn are_shown(moment: &Moment<'_>) -> bool {
     let scenario = moment.run.scenario();
-    let is_needed = || match moment.shows.logs {
+    let is_needed = || match moment.display.logs {
         Logs::ForSeveralKeys => moment.structure.keys > 1,
         _ => {
             scenario.goal.is_none()
@@ -84,12 +82,13 @@ fn has_leader_failed(moment: &Moment<'_>) -> bool {
 
 /// The rows of cells: one for each partition. A column has the same log index at every copy.
 pub(in crate::stage) fn rows(moment: &Moment<'_>, node: &NodeView) -> Vec<Vec<Option<Cell>>> {
-    match moment.has_logs() {
-        true => moment
+    if moment.has_logs() {
+        moment
             .partitions()
             .map(|partition| log_cells(moment, node, partition))
-            .collect(),
-        false => vec![recent_cells(moment, node)],
+            .collect()
+    } else {
+        vec![recent_cells(moment, node)]
     }
 }
 
@@ -97,7 +96,7 @@ fn log_cells(moment: &Moment<'_>, node: &NodeView, partition: PartitionId) -> Ve
     let Some(log) = moment.log(node.id, partition) else {
         return Vec::new();
     };
-    let reference = moment.reference(partition);
+    let reference = moment.last_leader_log(partition);
     let lengths = moment
         .replicas()
         .filter_map(|node| moment.log(node.id, partition));
@@ -144,12 +143,16 @@ fn log_cells(moment: &Moment<'_>, node: &NodeView, partition: PartitionId) -> Ve
 fn recent_cells(moment: &Moment<'_>, node: &NodeView) -> Vec<Option<Cell>> {
     let merges = moment.structure.conflicts == Conflicts::Merge;
     let cell = |write: WriteId| {
-        let facts = moment.index.write(write)?;
-        let mut held = Moment::all_held(&node.held, &node.siblings, facts.key);
+        let facts = moment.index.writes.get(write)?;
+        let mut held = Moment::values_with_siblings(&node.held, &node.siblings, facts.key);
         let stands = held.any(|held| held.write == Some(write))
             // A change that merges stays a part of the value.
             || (merges && !matches!(facts.change, Change::Set(_)));
-        let state = match moment.index.was_stored(write, node.id, moment.happened) {
+        let state = match moment
+            .index
+            .writes
+            .was_stored(write, node.id, moment.happened)
+        {
             false => CellState::Missing,
             true if stands => CellState::Filled,
             true => CellState::Replaced,
@@ -186,7 +189,7 @@ pub(in crate::stage) fn draw(
     row: &[Option<Cell>],
     shows_verdicts: bool,
 ) {
-    let small = pen.m.small;
+    let small = pen.sizes.small;
     let step = step(small, row);
     let spare = line.w - row.len() as f64 * step;
     let left = line.x
@@ -209,14 +212,14 @@ pub(in crate::stage) fn draw(
             _ => state,
         };
         let at = Rect::new(left + column as f64 * step, line.y, step, line.h).grown(-0.1 * small);
-        let class = format!("cell {} {}", state.class(), class_of(hue));
+        let class = format!("cell {} {}", state.class(), hue_class_or_grey(hue));
         pen.rect(&class, at, 0.2 * small);
         if state == CellState::Discarded {
             pen.path("hatch", glyphs::hatch(at));
         }
         if state != CellState::Missing {
             let ink = if state == CellState::Filled {
-                format!("number on-hue {}", class_of(hue))
+                format!("number on-hue {}", hue_class_or_grey(hue))
             } else {
                 "number".to_owned()
             };

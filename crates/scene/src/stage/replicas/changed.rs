@@ -4,14 +4,15 @@
 //! copies changes or crashes. They stay only at the end of the operation, while its violation is in focus, or if a read
 //! has repaired the copy itself. Then a tag or a note at the copy says what has changed.
 
+use narration::Wording;
 use replication::primitives::ids::{Held, KeyId, NodeId, OpId, Place, Places, WriteId};
 use replication::scenario::Conflicts;
 use replication::trace::{Kind, MessageKind};
+use run_index::{Moment, RequestProgress};
 use text::tr;
 
-use crate::picture::geometry::Point;
-use crate::query::moment::Moment;
-use crate::query::requests::exchange::Exchange;
+use crate::appearance::Appearance;
+use crate::shapes::geometry::Point;
 use crate::stage::Context;
 use crate::stage::people::screen;
 use crate::stage::picture::{Actor, Wire};
@@ -32,10 +33,15 @@ pub(in crate::stage) struct Changes {
 impl Changes {
     /// Holds the operations that have marks against the copies as they are now.
     pub fn of(context: &Context<'_>) -> Changes {
-        let Context { now, quorums, .. } = context;
+        let Context {
+            moment, quorums, ..
+        } = context;
         let mut changes = Changes::default();
-        let in_focus = context.focus.op.and_then(|op| now.index.op(op));
-        let in_focus = in_focus.and_then(|facts| Exchange::of(now, facts.invoked, None));
+        let in_focus = context
+            .focus
+            .op
+            .and_then(|op| moment.index.requests.get(op));
+        let in_focus = in_focus.and_then(|facts| RequestProgress::of(moment, facts.invoked, None));
         let all = [&quorums.read, &in_focus].into_iter().chain(&context.last);
         let mut seen = Vec::new();
         for read in all.flatten().filter(|it| it.write().is_none()) {
@@ -44,17 +50,17 @@ impl Changes {
                 changes.look_at_read(context, read);
             }
         }
-        if let Some(write) = quorums.write.filter(|it| it.ended.is_some()) {
+        if let Some(write) = quorums.write.filter(|it| it.outcome.is_some()) {
             changes.look_at_write(context, &write);
         }
-        if !context.now.shows.verdicts {
+        if !context.moment.display.verdicts {
             changes.tags.clear();
         }
         changes
     }
 
     /// Whether the marks of an operation are no longer drawn.
-    pub fn is_gone(&self, it: &Exchange) -> bool {
+    pub fn is_gone(&self, it: &RequestProgress) -> bool {
         self.gone.contains(&it.op)
     }
 
@@ -64,19 +70,20 @@ impl Changes {
         tags.any(|(of, _, is_bad)| *of == node && *is_bad)
     }
 
-    fn look_at_read(&mut self, context: &Context<'_>, read: &Exchange) {
-        let now = context.now;
+    fn look_at_read(&mut self, context: &Context<'_>, read: &RequestProgress) {
+        let moment = context.moment;
         let is_in_focus = context.focus.op == Some(read.op);
         let is_cause = |node: &NodeId| is_in_focus && context.focus.nodes.contains(node);
-        let mut answers = answers(now, read);
+        let mut answers = answers(moment, read);
         answers.retain(|(node, ..)| {
-            !now.is_leaderless() || read.heard.contains(Place::Node(*node)) || is_cause(node)
+            !moment.is_leaderless() || read.heard.contains(Place::Node(*node)) || is_cause(node)
         });
         let (mut all, mut changed) = (Places::default(), Places::default());
         let mut firsts = Vec::new();
         for (node, key, held) in &answers {
             all.insert(Place::Node(*node));
-            if !changed.contains(Place::Node(*node)) && !still_shows(now, *node, *key, &answers) {
+            if !changed.contains(Place::Node(*node)) && !still_shows(moment, *node, *key, &answers)
+            {
                 changed.insert(Place::Node(*node));
                 firsts.push((*node, *key, *held));
             }
@@ -84,36 +91,42 @@ impl Changes {
         let is_harmed = screen::harm(context, read).is_some();
         let is_own_work = firsts
             .iter()
-            .all(|(node, ..)| has_repaired(now, read, *node));
-        if !is_in_focus && read.is_past(now) && (!is_own_work || is_any_down(now, all)) {
+            .all(|(node, ..)| has_repaired(moment, read, *node));
+        if !is_in_focus && read.is_past(moment) && (!is_own_work || is_any_down(moment, all)) {
             return self.gone.push(read.op);
         }
-        if read.ended.is_none() && !is_harmed {
+        if read.outcome.is_none() && !is_harmed {
             return;
         }
         // As long as a copy still shows what a right answer said, the picture needs no tag.
         if is_harmed || changed == all {
             for (node, key, held) in firsts {
                 let is_bad = is_harmed && (!is_in_focus || is_cause(&node));
-                self.tag(node, screen::shown(now, key, held), is_bad);
+                self.tag(node, screen::shown(moment, key, held), is_bad);
             }
         }
     }
 
-    fn look_at_write(&mut self, context: &Context<'_>, it: &Exchange) {
-        let now = context.now;
+    fn look_at_write(&mut self, context: &Context<'_>, it: &RequestProgress) {
+        let moment = context.moment;
         let Some(write) = it.write() else { return };
-        let is_held = |read: &Exchange| context.focus.op == Some(read.op) || !read.is_past(now);
+        let is_held =
+            |read: &RequestProgress| context.focus.op == Some(read.op) || !read.is_past(moment);
         let read = context.quorums.read.filter(is_held);
         let explains = read.is_some_and(|read| screen::harm(context, &read).is_some());
-        if !explains && it.is_past(now) && is_any_down(now, it.heard) {
+        if !explains && it.is_past(moment) && is_any_down(moment, it.heard) {
             return self.gone.push(it.op);
         }
-        for node in now.replicas().map(|node| node.id) {
-            if it.heard.contains(Place::Node(node)) && has_lost(now, it, node, write) {
-                match explains {
-                    true => self.tag(node, (now.written(write), Some(now.hue(write))), false),
-                    false => return self.gone.push(it.op),
+        for node in moment.replicas().map(|node| node.id) {
+            if it.heard.contains(Place::Node(node)) && has_lost(moment, it, node, write) {
+                if explains {
+                    self.tag(
+                        node,
+                        (moment.result_label(write), Some(moment.hue(write))),
+                        false,
+                    )
+                } else {
+                    return self.gone.push(it.op);
                 }
             }
         }
@@ -127,27 +140,27 @@ impl Changes {
 }
 
 /// Whether the last change of a copy is a repair by this read.
-fn has_repaired(now: &Moment<'_>, read: &Exchange, node: NodeId) -> bool {
-    let mut records = now.since_last_write();
+fn has_repaired(moment: &Moment<'_>, read: &RequestProgress, node: NodeId) -> bool {
+    let mut records = moment.since_last_write();
     let stored = records.find(
         |record| matches!(record.kind, Kind::Stored { node: at, newest: true, .. } if at == node),
     );
-    let cause = stored.and_then(|record| now.prompted_by(record));
+    let cause = stored.and_then(|record| moment.triggering_message(record));
     cause.is_some_and(|(_, message)| {
         message.kind == MessageKind::Repair && message.carries.op == Some(read.op)
     })
 }
 
-fn is_any_down(now: &Moment<'_>, copies: Places) -> bool {
-    let mut down = now.replicas().filter(|node| !node.up);
+fn is_any_down(moment: &Moment<'_>, copies: Places) -> bool {
+    let mut down = moment.replicas().filter(|node| !node.up);
     down.any(|node| copies.contains(Place::Node(node.id)))
 }
 
 /// What the copies have answered to a read. Of a copy that was asked again, only the last answer counts.
-fn answers(now: &Moment<'_>, read: &Exchange) -> Vec<Answer> {
+fn answers(moment: &Moment<'_>, read: &RequestProgress) -> Vec<Answer> {
     let mut answers: Vec<Answer> = Vec::new();
     let mut before = None;
-    for record in read.records(now) {
+    for record in read.records(moment) {
         let answer = match record.kind {
             Kind::Served {
                 node,
@@ -169,15 +182,15 @@ fn answers(now: &Moment<'_>, read: &Exchange) -> Vec<Answer> {
 }
 
 /// Whether a copy shows for a key what it has answered, and no more.
-fn still_shows(now: &Moment<'_>, node: NodeId, key: KeyId, answers: &[Answer]) -> bool {
-    let view = &now.nodes()[usize::from(node.0)];
+fn still_shows(moment: &Moment<'_>, node: NodeId, key: KeyId, answers: &[Answer]) -> bool {
+    let view = &moment.nodes()[usize::from(node.0)];
     let its = answers.iter().filter(|it| (it.0, it.1) == (node, key));
     let then = its.map(|(.., held)| (held.write, held.value));
-    if !now.copies(key).contains(&node) {
+    if !moment.replicas_of(key).contains(&node) {
         let hint = view.hints.iter().rfind(|hint| hint.key == key);
         return (then.clone()).any(|(write, _)| write == hint.map(|hint| hint.write));
     }
-    let mut shown = now.kept(view, key);
+    let mut shown = moment.stored_values(view, key);
     let mut count = 0;
     shown.all(|held| {
         count += 1;
@@ -187,24 +200,29 @@ fn still_shows(now: &Moment<'_>, node: NodeId, key: KeyId, answers: &[Answer]) -
 
 /// Whether a copy has shown a write that it has acknowledged, and no longer does.
 pub(in crate::stage) fn has_lost(
-    now: &Moment<'_>,
-    it: &Exchange,
+    moment: &Moment<'_>,
+    it: &RequestProgress,
     node: NodeId,
     write: WriteId,
 ) -> bool {
-    let view = &now.nodes()[usize::from(node.0)];
-    let Some(key) = now.index.write(write).map(|facts| facts.key) else {
+    let view = &moment.nodes()[usize::from(node.0)];
+    let Some(key) = moment.index.writes.get(write).map(|facts| facts.key) else {
         return false;
     };
-    if !now.copies(key).contains(&node) {
+    if !moment.replicas_of(key).contains(&node) {
         return view.hints.iter().all(|hint| hint.write != write);
     }
-    let is_merged = now.structure.conflicts == Conflicts::Merge
-        && now.index.was_stored(write, node, now.happened);
+    let is_merged = moment.structure.conflicts == Conflicts::Merge
+        && moment.index.writes.was_stored(write, node, moment.happened);
     let is_taken = |kind: Kind| matches!(kind, Kind::Stored { node: at, write: its, newest: true, .. } if (at, its) == (node, write));
     !is_merged
-        && now.kept(view, key).all(|held| held.write != Some(write))
-        && it.records(now).iter().any(|record| is_taken(record.kind))
+        && moment
+            .stored_values(view, key)
+            .all(|held| held.write != Some(write))
+        && it
+            .records(moment)
+            .iter()
+            .any(|record| is_taken(record.kind))
 }
 
 /// Draws the tags. They make marks true, so they come before the notes. If there is no room for one, the wires to its

@@ -1,12 +1,12 @@
 //! The outline of a copy: a stack of discs under a lid, and the crown of a leader.
 
-use crate::picture::geometry::{Point, Rect, path};
-use crate::picture::glyphs;
+use crate::shapes::geometry::{Point, Rect, path};
+use crate::shapes::glyphs;
 use crate::stage::pen::Pen;
 
 /// A cylinder, seen from a little above.
 #[derive(Clone, Copy)]
-pub(in crate::stage) struct Cylinder {
+pub(crate) struct Cylinder {
     body: Rect,
     /// Half the height of its lid.
     pub ry: f64,
@@ -52,15 +52,15 @@ impl Cylinder {
 }
 
 /// Draws a crown that suits a copy of this size, on a point of its lid.
-pub(in crate::stage) fn draw_crown(pen: &mut Pen<'_>, body: Rect, on: Point) {
-    let h = (0.3 * body.h).min(2.2 * pen.m.gap);
+pub(crate) fn draw_crown(pen: &mut Pen<'_>, body: Rect, on: Point) {
+    let h = (0.3 * body.h).min(2.2 * pen.sizes.gap);
     let at = Rect::around(on.moved(0.0, -0.12 * h), 1.6 * h, h);
     pen.path("crown", glyphs::crown(at));
 }
 
 /// Draws the badge of a node that is down or paused. It is on the rim, so that the value can still be read.
-pub(in crate::stage) fn draw_badge(pen: &mut Pen<'_>, body: Rect, is_up: bool) {
-    let m = pen.m;
+pub(crate) fn draw_badge(pen: &mut Pen<'_>, body: Rect, is_up: bool) {
+    let m = pen.sizes;
     let at = Point::new(body.x + 0.5 * m.gap, body.y + 0.5 * m.gap);
     if is_up {
         pen.circle("badge", at, 0.8 * m.small);

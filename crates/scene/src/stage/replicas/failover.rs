@@ -1,15 +1,16 @@
 //! A failover as the playground draws it: what died with the copy, what it never delivered or has discarded, and the crown that moves on.
 
+use narration::Wording;
 use replication::primitives::ids::{KeyId, NodeId, PartitionId, Place, WriteId};
 use replication::run::NodeView;
 use replication::trace::{Action, Kind, MessageKind, Record};
+use run_index::{BEAT_US, Moment};
 use text::tr;
 
-use crate::picture::geometry::{Point, Rect, path};
-use crate::picture::glyphs;
-use crate::picture::label::{Face, TextAnchor, width};
-use crate::query::moment::Moment;
-use crate::query::story::beats::BEAT_US;
+use crate::appearance::Appearance;
+use crate::shapes::geometry::{Point, Rect, path};
+use crate::shapes::glyphs;
+use crate::shapes::label::{Face, TextAnchor, width};
 use crate::stage::Context;
 use crate::stage::failover_steps::CROWN_ARRIVES;
 use crate::stage::pen::Style;
@@ -21,38 +22,41 @@ use crate::stage::wires::cuts;
 const UNDELIVERED_MAX: usize = 2;
 
 /// Whether it is a dead leader that has no successor yet.
-pub(in crate::stage) fn keeps_crown(now: &Moment<'_>, node: &NodeView) -> bool {
+pub(in crate::stage) fn keeps_crown(moment: &Moment<'_>, node: &NodeView) -> bool {
     !node.up
-        && now.shows.failover_traces
-        && now
-            .reference(PartitionId(0))
+        && moment.display.failover_traces
+        && moment
+            .last_leader_log(PartitionId(0))
             .is_some_and(|last| last.node == node.id)
 }
 
 /// Where a leader's crown is: on it, or on the way from its predecessor.
 pub(in crate::stage) fn crown_place(context: &Context<'_>, leader: NodeId) -> Point {
-    let now = context.now;
+    let moment = context.moment;
     let top = |node: NodeId| {
         let body = context.layout.nodes[usize::from(node.0)].body;
         Point::new(body.centre().x, body.y)
     };
-    let mut leaders = now.turns().rev().filter_map(|record| match record.kind {
-        Kind::Promoted {
-            node,
-            partition: PartitionId(0),
-            ..
-        } => Some((node, record.at)),
-        _ => None,
-    });
+    let mut leaders = moment
+        .state_changes()
+        .rev()
+        .filter_map(|record| match record.kind {
+            Kind::Promoted {
+                node,
+                partition: PartitionId(0),
+                ..
+            } => Some((node, record.at)),
+            _ => None,
+        });
     let to = top(leader);
     match (leaders.next(), leaders.next()) {
         (Some((new, at)), Some((old, _)))
-            if new == leader && now.shows.failover_traces && !now.has_many_leaders() =>
+            if new == leader && moment.display.failover_traces && !moment.is_multi_leader() =>
         {
             let step = context.failover.as_ref();
-            let progress = match step.and_then(|step| step.redirect_progress(now.now_us)) {
+            let progress = match step.and_then(|step| step.redirect_progress(moment.now_us)) {
                 Some(progress) => progress / CROWN_ARRIVES,
-                None => now.since_us(at.0) as f64 / BEAT_US as f64,
+                None => moment.elapsed_us(at.0) as f64 / BEAT_US as f64,
             };
             let (from, left) = (top(old), (1.0 - progress).max(0.0));
             to.moved(left * (from.x - to.x), left * (from.y - to.y))
@@ -63,29 +67,31 @@ pub(in crate::stage) fn crown_place(context: &Context<'_>, leader: NodeId) -> Po
 
 /// The last write of a key on a copy that is down and has lost its disk.
 pub(in crate::stage) fn wiped_write(
-    now: &Moment<'_>,
+    moment: &Moment<'_>,
     node: &NodeView,
     key: KeyId,
 ) -> Option<WriteId> {
-    if node.up || !now.shows.failover_traces || node.held[usize::from(key.0)].write.is_some() {
+    if node.up || !moment.display.failover_traces || node.held[usize::from(key.0)].write.is_some() {
         return None;
     }
-    let mut writes = now.run.records()[..now.happened]
+    let mut writes = moment.run.records()[..moment.happened]
         .iter()
         .rev()
         .filter_map(|record| stored_at(record, Place::Node(node.id)));
     writes.find(|write| {
-        now.index
-            .write(*write)
+        moment
+            .index
+            .writes
+            .get(*write)
             .is_some_and(|facts| facts.key == key)
     })
 }
 
 /// The links on which a crash or a cut has killed a write, as long as the receiver has got nothing since.
-pub(in crate::stage) fn undelivered(now: &Moment<'_>) -> Vec<((Place, Place), WriteId)> {
-    let (records, mut found) = (&now.run.records()[..now.happened], Vec::new());
-    let losses = if now.shows.failover_traces {
-        now.index.losses()
+pub(in crate::stage) fn undelivered(moment: &Moment<'_>) -> Vec<((Place, Place), WriteId)> {
+    let (records, mut found) = (&moment.run.records()[..moment.happened], Vec::new());
+    let losses = if moment.display.failover_traces {
+        moment.index.messages.losses()
     } else {
         &[]
     };
@@ -95,9 +101,9 @@ pub(in crate::stage) fn undelivered(now: &Moment<'_>) -> Vec<((Place, Place), Wr
         .filter_map(|seq| records.get(seq.index()))
     {
         if loss.kind == Kind::Dropped
-            && let Some((_, message)) = loss.cause.and_then(|sent| now.message(sent))
+            && let Some((_, message)) = loss.cause.and_then(|sent| moment.message(sent))
             && matches!(message.kind, MessageKind::Append | MessageKind::Replicate)
-            && let Some(write) = now.write_carried(&message)
+            && let Some(write) = moment.write_carried(&message)
             && found
                 .iter()
                 .all(|(link, _)| *link != (message.from, message.to))
@@ -122,13 +128,14 @@ pub(in crate::stage) struct Discard {
 }
 
 /// The write that was discarded after the last crash or cut. That stays in sight until somebody writes again.
-pub(in crate::stage) fn discard(now: &Moment<'_>) -> Option<Discard> {
-    if !now.shows.failover_traces {
+pub(in crate::stage) fn discard(moment: &Moment<'_>) -> Option<Discard> {
+    if !moment.display.failover_traces {
         return None;
     }
-    let fault = now.last_turn(|kind| matches!(kind, Kind::Cut { .. } | Kind::Crashed { .. }))?;
-    let leader = Place::Node(now.reference(PartitionId(0))?.node);
-    let since = now.run.records()[fault.seq.index()..now.happened]
+    let fault =
+        moment.last_state_change(|kind| matches!(kind, Kind::Cut { .. } | Kind::Crashed { .. }))?;
+    let leader = Place::Node(moment.last_leader_log(PartitionId(0))?.node);
+    let since = moment.run.records()[fault.seq.index()..moment.happened]
         .iter()
         .rev();
     let discards = since
@@ -164,13 +171,13 @@ pub(in crate::stage) fn draw_discard(context: &Context<'_>, wires: &[Wire], sign
             write,
             was_cut,
         },
-    )) = discard(context.now).and_then(|discard| Some((wire_of(wires, discard.link)?, discard)))
+    )) = discard(context.moment).and_then(|discard| Some((wire_of(wires, discard.link)?, discard)))
     else {
         return;
     };
     let from_copy = |t: f64| if wire.from == link.0 { t } else { 1.0 - t };
     if was_cut {
-        let (at, r) = (wire.curve.at(from_copy(0.68)), 0.6 * signs.pen.m.chip_r);
+        let (at, r) = (wire.curve.at(from_copy(0.68)), 0.6 * signs.pen.sizes.chip_r);
         signs.pen.path("healed-cut", glyphs::cross(at, r));
         signs.reserve(Rect::around(at, 2.0 * r, 2.0 * r));
     }
@@ -181,7 +188,10 @@ pub(in crate::stage) fn draw_discard(context: &Context<'_>, wires: &[Wire], sign
         write,
         [0.3, 0.25, 0.35, 0.2, 0.4].map(from_copy),
     );
-    let (value, name) = (context.now.written(write), context.now.names.place(link.0));
+    let (value, name) = (
+        context.moment.result_label(write),
+        context.moment.names.place(link.0),
+    );
     let tags = if was_cut {
         [tr!("was cut: {value} discarded"), tr!("was cut").to_owned()]
     } else {
@@ -197,7 +207,7 @@ pub(in crate::stage) fn draw_undelivered(
     signs: &mut Signs<'_>,
 ) {
     let mut dead = Vec::new();
-    for (link, write) in undelivered(context.now) {
+    for (link, write) in undelivered(context.moment) {
         dead.extend(wire_of(wires, link).filter(|wire| {
             draw_struck_out(context, signs, wire, write, [0.4, 0.5, 0.25, 0.65, 0.8])
         }));
@@ -224,10 +234,10 @@ fn draw_struck_out(
     write: WriteId,
     along: [f64; 5],
 ) -> bool {
-    let m = signs.pen.m;
+    let m = signs.pen.sizes;
     let (text, hue) = (
-        context.now.written(write),
-        context.now.hue_class(Some(write)),
+        context.moment.result_label(write),
+        context.moment.hue_class(Some(write)),
     );
     let w = width(&text, Face::Title, m.small);
     let places = along.map(|t| Rect::around(wire.curve.at(t), w + m.small, 1.6 * m.small));

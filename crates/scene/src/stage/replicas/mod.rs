@@ -2,39 +2,40 @@
 
 pub(super) mod cells;
 pub(super) mod changed;
-pub(super) mod cylinder;
+pub(crate) mod cylinder;
 pub(super) mod failover;
-pub(super) mod spoken;
+pub(crate) mod spoken;
 
+use narration::Wording;
+use narration::role_names::{current_role_name, failover_names};
 use replication::primitives::ids::{Held, KeyId, Place, Value, WriteId};
 use replication::run::{NodeView, Role};
+use run_index::Moment;
 use text::tr;
 
-use super::Context;
 use super::pen::{Pen, classes};
 use super::people::waits::Wait;
 use super::picture::Actor;
-use super::{failover_steps, quorums};
-use crate::layout::{Sizes, Stand, failover_names};
-use crate::picture::geometry::Rect;
-use crate::picture::glyphs;
-use crate::picture::label::{Face, TextAnchor, width};
-use crate::picture::tone::Hue;
-use crate::query::moment::Moment;
-use crate::query::story::role_names::current_role_name;
+use super::{Context, failover_steps, quorums};
+use crate::appearance::Appearance;
+use crate::shapes::geometry::Rect;
+use crate::shapes::glyphs;
+use crate::shapes::label::{Face, TextAnchor, width};
+use crate::shapes::tone::Hue;
+use crate::stage::layout::{Sizes, Stand};
 use cells::{Cell, CellState};
 use cylinder::{Cylinder, draw_badge, draw_crown};
 use spoken::{aria, keys_of, with_comma};
 
 /// A node on the stage.
 pub(super) fn node(context: &Context<'_>, node: &NodeView) -> Actor {
-    let Context { now, layout, .. } = context;
-    let m = &layout.metrics;
+    let Context { moment, layout, .. } = context;
+    let m = &layout.sizes;
     let stand = &layout.nodes[usize::from(node.id.0)];
-    let (body, name) = (stand.body, now.names.node(node.id));
-    let is_copy = node.id.0 < now.structure.nodes;
-    let (leads, is_deposed) = (now.is_leader(node.id), now.is_deposed(node));
-    let is_bad = context.now.shows.verdicts
+    let (body, name) = (stand.body, moment.names.node(node.id));
+    let is_copy = node.id.0 < moment.structure.nodes;
+    let (leads, is_deposed) = (moment.is_leader(node.id), moment.is_deposed(node));
+    let is_bad = context.moment.display.verdicts
         && context.focus.nodes.contains(&node.id)
         && !context.changes.blames_tag(node.id);
     let is_paused = node.up && node.paused;
@@ -50,7 +51,7 @@ pub(super) fn node(context: &Context<'_>, node: &NodeView) -> Actor {
         pen.rect("body", body, 0.5 * body.h);
         pen.name(body.inset(0.3 * m.gap, 0.0), TextAnchor::Middle, name);
     }
-    if leads || is_deposed || failover::keeps_crown(now, node) {
+    if leads || is_deposed || failover::keeps_crown(moment, node) {
         draw_crown(&mut pen, body, failover::crown_place(context, node.id));
     }
     if !node.up || is_paused {
@@ -58,7 +59,7 @@ pub(super) fn node(context: &Context<'_>, node: &NodeView) -> Actor {
     }
     failover_steps::draw_ring(context, &mut pen, node, body);
     let mut wait = (node.up && (leads || is_deposed))
-        .then(|| Wait::of_leader(now, node))
+        .then(|| Wait::of_leader(moment, node))
         .flatten();
     let waits_for = wait
         .as_ref()
@@ -70,9 +71,10 @@ pub(super) fn node(context: &Context<'_>, node: &NodeView) -> Actor {
         }
         wait.draw(&mut pen, stand.wait, body.centre().x);
     }
-    let mut rows = match is_copy && cells::are_shown(now) {
-        true => cells::rows(now, node),
-        false => Vec::new(),
+    let mut rows = if is_copy && cells::are_shown(moment) {
+        cells::rows(moment, node)
+    } else {
+        Vec::new()
     };
     rows.retain(|row| !row.is_empty());
     // All copies show the same columns, or one would seem to lack an entry.
@@ -80,7 +82,7 @@ pub(super) fn node(context: &Context<'_>, node: &NodeView) -> Actor {
     let narrowest = stands.fold(f64::MAX, |least, it| least.min(it.notes.w));
     let is_doomed = |cell: &&Cell| cell.state == CellState::Discarded;
     let discarded = rows.iter().flatten().flatten().filter(is_doomed).count();
-    let mut aria = aria(now, node, discarded);
+    let mut aria = aria(moment, node, discarded);
     for mark in marked {
         aria = with_comma(&aria, mark);
     }
@@ -89,16 +91,23 @@ pub(super) fn node(context: &Context<'_>, node: &NodeView) -> Actor {
         aria = tr!("{aria}{more}");
     }
     // Of many leaders, none waits. That is not worth a line below the name.
-    let wait = wait.filter(|_| !now.has_many_leaders());
+    let wait = wait.filter(|_| !moment.is_multi_leader());
     for row in &mut rows {
         row.drain(..row.len() - cells::fitting(m.small, narrowest, row));
     }
     let role = layout
         .role_name_w(node.id)
-        .filter(|_| now.shows.role_names)
-        .map(|_| current_role_name(now, node.id));
+        .filter(|_| moment.display.role_names)
+        .map(|_| current_role_name(moment, node.id));
     let name_below = is_copy.then(|| role.as_deref().unwrap_or(name));
-    captions(&mut pen, stand, name_below, wait, &rows, now.shows.verdicts);
+    captions(
+        &mut pen,
+        stand,
+        name_below,
+        wait,
+        &rows,
+        moment.display.verdicts,
+    );
     let looks = [
         (!node.up, "down"),
         (is_bad, "bad"),
@@ -123,8 +132,8 @@ pub(super) fn node(context: &Context<'_>, node: &NodeView) -> Actor {
 /// A stack of discs, one for each key. Siblings share a disc side by side. A write that reads don't show yet is a hollow
 /// part of its disc.
 fn cylinder(context: &Context<'_>, pen: &mut Pen<'_>, node: &NodeView, body: Rect) {
-    let (now, m) = (context.now, pen.m);
-    let keys = keys_of(now, node);
+    let (moment, m) = (context.moment, pen.sizes);
+    let keys = keys_of(moment, node);
     let outline = Cylinder::new(body, keys.len());
     let (side, ry) = (outline.side(), outline.ry);
     let rows = keys.len().min((side.h / (1.15 * m.small)) as usize).max(1);
@@ -134,37 +143,45 @@ fn cylinder(context: &Context<'_>, pen: &mut Pen<'_>, node: &NodeView, body: Rec
         let (mut parts, mut unshown) = (Vec::new(), None);
         match keys.get(row) {
             None => parts.push(match node.hints.last() {
-                Some(hint) => (now.written(hint.write), Some(hint.write), false),
+                Some(hint) => (moment.result_label(hint.write), Some(hint.write), false),
                 None => (tr!("no copy").to_owned(), None, false),
             }),
             Some(_) if row + 1 == rows && keys.len() > rows && rows > 1 => {
                 parts.push((tr!("+{keys} more", keys = keys.len() - row), None, false));
             }
-            Some(key) if let Some(write) = failover::wiped_write(now, node, *key) => {
-                parts.push((now.written(write), Some(write), context.now.shows.verdicts));
+            Some(key) if let Some(write) = failover::wiped_write(moment, node, *key) => {
+                parts.push((
+                    moment.result_label(write),
+                    Some(write),
+                    context.moment.display.verdicts,
+                ));
             }
             Some(key) => {
-                unshown = now.unshown(node, *key).map(|write| {
-                    let shown = now.shown(*key, node.held[usize::from(key.0)].value);
-                    let (at, text) = hollow_part(m, &mut disc, now.written(write), &shown);
+                unshown = moment.unapplied_write(node, *key).map(|write| {
+                    let shown = moment.value_label(*key, node.held[usize::from(key.0)].value);
+                    let (at, text) = hollow_part(m, &mut disc, moment.result_label(write), &shown);
                     (at, (text, Some(write), false), true)
                 });
-                for held in now.kept(node, *key) {
-                    let is_lost = held.version.is_some_and(|it| now.is_left_behind(*key, it));
-                    let text = words(now, *key, held, m.small, disc.w - m.gap);
+                for held in moment.stored_values(node, *key) {
+                    let is_lost = held
+                        .version
+                        .is_some_and(|it| moment.is_left_behind(*key, it));
+                    let text = words(moment, *key, held, m.small, disc.w - m.gap);
                     parts.push((
                         text,
-                        coloured_as(now, *key, held),
-                        is_lost && context.now.shows.verdicts,
+                        coloured_as(moment, *key, held),
+                        is_lost && context.moment.display.verdicts,
                     ));
                 }
             }
         }
         let (across, down) = pen.grid_for(disc, parts.iter().map(|(text, ..)| text.as_str()));
-        let is_stale = keys.get(row).is_some_and(|key| now.is_amber(node, *key));
+        let is_stale = keys
+            .get(row)
+            .is_some_and(|key| moment.is_replica_marked_stale(node, *key));
         let label = match keys[..] {
             _ if is_stale => Some(tr!(context: "a value", "stale")),
-            [key] if now.structure.keys == 1 => now.label(key),
+            [key] if moment.structure.keys == 1 => moment.key_label(key),
             _ => None,
         };
         let has_rows = keys.len() > 1 || unshown.is_some();
@@ -176,7 +193,7 @@ fn cylinder(context: &Context<'_>, pen: &mut Pen<'_>, node: &NodeView, body: Rec
                 if is_stale && !is_unshown {
                     Hue::STALE.class()
                 } else {
-                    now.hue_class(write)
+                    moment.hue_class(write)
                 },
                 &[(keys.is_empty(), "parked"), (is_unshown, "withheld")],
             );
@@ -237,12 +254,12 @@ fn cylinder(context: &Context<'_>, pen: &mut Pen<'_>, node: &NodeView, body: Rec
 
 /// The write whose colour a value has. If the copies have computed different results for one statement, each further result takes
 /// the next colour.
-fn coloured_as(now: &Moment<'_>, key: KeyId, held: Held) -> Option<WriteId> {
+fn coloured_as(moment: &Moment<'_>, key: KeyId, held: Held) -> Option<WriteId> {
     let write = held.write?;
-    if !now.is_computed(write) {
+    if !moment.is_computed(write) {
         return Some(write);
     }
-    let results = now.values_of(key, write);
+    let results = moment.values_of(key, write);
     let place = results.iter().position(|value| *value == held.value);
     Some(WriteId(write.0 + place.unwrap_or(0) as u32))
 }
@@ -273,23 +290,23 @@ fn hollow_part(m: &Sizes, disc: &mut Rect, text: String, shown: &str) -> (Rect, 
 }
 
 /// A value on a disc. If there are several keys, it has its key's name as far as there is room.
-fn words(now: &Moment<'_>, key: KeyId, held: Held, size: f64, room: f64) -> String {
-    let shown = now.shown(key, held.value);
-    let name = now.names.key(key);
+fn words(moment: &Moment<'_>, key: KeyId, held: Held, size: f64, room: f64) -> String {
+    let shown = moment.value_label(key, held.value);
+    let name = moment.names.key(key);
     let named = |name: &str| match held.value {
         Value::Absent => tr!(context: "a key has no value", "no {name}"),
         _ => tr!("{name}: {shown}"),
     };
     match held.value {
-        Value::Absent if now.structure.keys == 1 && held.write.is_some() => {
+        Value::Absent if moment.structure.keys == 1 && held.write.is_some() => {
             return tr!(context: "a value", "deleted").to_owned();
         }
-        _ if now.structure.keys == 1 => return shown,
+        _ if moment.structure.keys == 1 => return shown,
         _ => {}
     }
     // One word of a long name will do, if no other key has it.
-    let others = || (0..now.structure.keys).filter(|other| *other != key.0);
-    let is_own = |word: &&str| others().all(|other| !now.names.key(KeyId(other)).contains(word));
+    let others = || (0..moment.structure.keys).filter(|other| *other != key.0);
+    let is_own = |word: &&str| others().all(|other| !moment.names.key(KeyId(other)).contains(word));
     let words = name.split([' ', '_', '’', '\'']).filter(is_own).take(1);
     let mut texts = [name].into_iter().chain(words).map(named);
     let fitting = texts.find(|text| width(text, Face::Plain, size) <= room);
@@ -305,7 +322,7 @@ fn captions(
     rows: &[Vec<Option<Cell>>],
     shows_verdicts: bool,
 ) {
-    let (m, room) = (pen.m, stand.notes);
+    let (m, room) = (pen.sizes, stand.notes);
     // "Old leader" may need a second line where "Leader" had one.
     let is_wide = |name: &&str| {
         stand.is_beside
@@ -326,9 +343,10 @@ fn captions(
     let cell_lines = take(rows.len() as f64);
     let wait_lines = take(if wait.is_some() { 2.0 } else { 0.0 });
     let h = name_h + (cell_lines + wait_lines) * m.line;
-    let (anchor, mut y) = match stand.is_beside {
-        true => (TextAnchor::Start, room.centre().y - 0.5 * h),
-        false => (TextAnchor::Middle, room.y),
+    let (anchor, mut y) = if stand.is_beside {
+        (TextAnchor::Start, room.centre().y - 0.5 * h)
+    } else {
+        (TextAnchor::Middle, room.y)
     };
     let mut line = |h: f64| {
         y += h;

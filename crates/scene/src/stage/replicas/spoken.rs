@@ -1,23 +1,22 @@
 //! A node in words, for screen readers.
 
+use narration::Wording;
+use narration::quantity::{duration, listed};
 use replication::primitives::ids::{KeyId, Place, Value};
 use replication::run::{NodeView, Role};
+use run_index::{Lag, Moment};
 use text::language::{self, joined};
 use text::{tr, trn};
 
-use crate::quantity::{duration, listed};
-use crate::query::moment::Moment;
-use crate::query::replicas::behind::Behind;
-
 /// The keys of which a node has a copy.
-pub(in crate::stage) fn keys_of(moment: &Moment<'_>, node: &NodeView) -> Vec<KeyId> {
+pub(crate) fn keys_of(moment: &Moment<'_>, node: &NodeView) -> Vec<KeyId> {
     let keys = (0..node.held.len() as u8).map(KeyId);
-    keys.filter(|key| moment.copies(*key).contains(&node.id))
+    keys.filter(|key| moment.replicas_of(*key).contains(&node.id))
         .collect()
 }
 
 /// What a screen reader says. `discarded` is the number of its entries that the leader will discard.
-pub(in crate::stage) fn aria(moment: &Moment<'_>, node: &NodeView, discarded: usize) -> String {
+pub(crate) fn aria(moment: &Moment<'_>, node: &NodeView, discarded: usize) -> String {
     let name = moment.names.node(node.id);
     let crown = moment.is_leader(node.id);
     let epoch = node.logs.iter().map(|log| log.epoch).max().unwrap_or(0);
@@ -28,7 +27,7 @@ pub(in crate::stage) fn aria(moment: &Moment<'_>, node: &NodeView, discarded: us
     };
     let role = match () {
         () if node.role == Role::Manager => String::new(),
-        () if moment.has_many_leaders() && crown => {
+        () if moment.is_multi_leader() && crown => {
             let region = moment.structure.region_of(Place::Node(node.id));
             let region = moment.names.regions.get(usize::from(region.0));
             let region = region.map_or(tr!("its region"), |it| language::name(it));
@@ -47,23 +46,27 @@ pub(in crate::stage) fn aria(moment: &Moment<'_>, node: &NodeView, discarded: us
         if node.paused {
             parts.push(tr!(context: "state of a replica", "paused").to_owned());
         }
-        let counted = |count: u32| match moment.has_many_leaders() {
-            true => trn!(count, "{count} write", "{count} writes"),
-            false => trn!(count, "{count} entry", "{count} entries"),
+        let counted = |count: u32| {
+            if moment.is_multi_leader() {
+                trn!(count, "{count} write", "{count} writes")
+            } else {
+                trn!(count, "{count} entry", "{count} entries")
+            }
         };
-        match moment.behind(node) {
-            Some(Behind { entries: 0, .. }) => parts.push(tr!("caught up").to_owned()),
-            Some(Behind {
+        match moment.replica_lag(node) {
+            Some(Lag { entries: 0, .. }) => parts.push(tr!("caught up").to_owned()),
+            Some(Lag {
                 lacked: 0, entries, ..
             }) => {
                 let entries = counted(entries);
                 parts.push(tr!("has everything, and does not show {entries} yet"));
             }
-            Some(Behind { entries, us, .. }) => {
+            Some(Lag { entries, us, .. }) => {
                 let (entries, time) = (counted(entries), duration(us));
-                parts.push(match moment.has_many_leaders() {
-                    true => tr!("{entries} and {time} behind the others"),
-                    false => tr!("{entries} and {time} behind the leader"),
+                parts.push(if moment.is_multi_leader() {
+                    tr!("{entries} and {time} behind the others")
+                } else {
+                    tr!("{entries} and {time} behind the leader")
                 });
             }
             None => {}
@@ -73,8 +76,8 @@ pub(in crate::stage) fn aria(moment: &Moment<'_>, node: &NodeView, discarded: us
     for key in keys_of(moment, node) {
         let name = moment.names.key(key);
 
-        let all = Moment::all_held(&node.held, &node.siblings, key);
-        let all: Vec<String> = all.map(|held| moment.value(held.value)).collect();
+        let all = Moment::values_with_siblings(&node.held, &node.siblings, key);
+        let all: Vec<String> = all.map(|held| moment.value_text(held.value)).collect();
         let is_absent = node.held[usize::from(key.0)].value == Value::Absent && all.len() == 1;
         let value = listed(&all);
         parts.push(match (node.up, is_absent) {
@@ -86,7 +89,7 @@ pub(in crate::stage) fn aria(moment: &Moment<'_>, node: &NodeView, discarded: us
                 key_and_value = tr!("{name} {value}")
             ),
         });
-        if moment.is_amber(node, key) {
+        if moment.is_replica_marked_stale(node, key) {
             parts.push(tr!(context: "a value", "stale").to_owned());
         } else if moment.is_stale(key, &node.held, &node.siblings) {
             parts.push(tr!("older than what was acknowledged").to_owned());
@@ -115,6 +118,6 @@ pub(in crate::stage) fn aria(moment: &Moment<'_>, node: &NodeView, discarded: us
 }
 
 /// Two parts of what is said about somebody.
-pub(in crate::stage) fn with_comma(said: &str, more: &str) -> String {
+pub(crate) fn with_comma(said: &str, more: &str) -> String {
     tr!("{said}, {more}")
 }

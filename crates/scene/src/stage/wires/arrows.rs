@@ -3,20 +3,20 @@
 use replication::primitives::ids::Place;
 use replication::scenario::Topology;
 
-use crate::picture::geometry::{Curve, Point, Rect, length, path};
+use crate::shapes::geometry::{Curve, Point, Rect, length, path};
 use crate::stage::Context;
 use crate::stage::picture::Wire;
 use crate::stage::signs::Signs;
 
 /// Draws the arrows.
 pub(in crate::stage) fn draw(context: &Context<'_>, wires: &[Wire], signs: &mut Signs<'_>) {
-    let (now, links) = (context.now, context.now.run.links());
+    let (moment, links) = (context.moment, context.moment.run.links());
     let is_cut = |from, to| {
         links
             .iter()
             .any(|link| link.cut && (link.from, link.to) == (from, to))
     };
-    let regions = now.structure.regions;
+    let regions = moment.structure.regions;
     for wire in wires {
         let (there, back) = (wire.curve, wire.curve.reversed());
         let (a, b) = wire.link;
@@ -35,11 +35,14 @@ pub(in crate::stage) fn draw(context: &Context<'_>, wires: &[Wire], signs: &mut 
         let (Place::Node(_), Place::Node(_)) = (a, b) else {
             continue;
         };
-        let (from, to) = (now.structure.region_of(a).0, now.structure.region_of(b).0);
-        if !now.has_many_leaders() || from == to || regions < 3 || !wire.stands {
+        let (from, to) = (
+            moment.structure.region_of(a).0,
+            moment.structure.region_of(b).0,
+        );
+        if !moment.is_multi_leader() || from == to || regions < 3 || !wire.stands {
             continue;
         }
-        let ways = match now.structure.topology {
+        let ways = match moment.structure.topology {
             Topology::AllToAll => Vec::new(),
             Topology::Ring => vec![if (from + 1) % regions == to {
                 there
@@ -56,7 +59,7 @@ pub(in crate::stage) fn draw(context: &Context<'_>, wires: &[Wire], signs: &mut 
 
 /// An arrowhead on a curve, pointing along it.
 pub(in crate::stage) fn arrow(signs: &mut Signs<'_>, tone: &str, curve: Curve, t: f64) {
-    let r = 0.7 * signs.pen.m.chip_r;
+    let r = 0.7 * signs.pen.sizes.chip_r;
     let (at, ahead) = (curve.at(t), curve.at(t + 0.01));
     let scale = r / length(ahead.x - at.x, ahead.y - at.y).max(1e-9);
     let along = Point::new((ahead.x - at.x) * scale, (ahead.y - at.y) * scale);

@@ -1,16 +1,15 @@
 //! What is written on wires: where they are cut, how slow they are, and how far apart their ends are.
 
+use narration::phrases::places::cuts;
+use narration::quantity::duration;
 use replication::primitives::ids::{Place, Places};
 use replication::scenario::Topology;
 use replication::trace::Kind;
+use run_index::{Moment, Notes};
 use text::tr;
 
-use crate::options::Notes;
-use crate::phrases::places::cuts;
-use crate::picture::geometry::{Point, Rect, path};
-use crate::picture::glyphs;
-use crate::quantity::duration;
-use crate::query::moment::Moment;
+use crate::shapes::geometry::{Point, Rect, path};
+use crate::shapes::glyphs;
 use crate::stage::Context;
 use crate::stage::pen::slack;
 use crate::stage::picture::Wire;
@@ -27,13 +26,13 @@ const DISTANCES_MAX: usize = 3;
 
 /// Draws the cuts.
 pub(in crate::stage) fn draw_crosses(context: &Context<'_>, wires: &[Wire], signs: &mut Signs<'_>) {
-    let (now, m) = (context.now, signs.pen.m);
+    let (moment, m) = (context.moment, signs.pen.sizes);
     for wire in wires.iter().filter(|wire| wire.is_cut) {
         let at = wire.curve.at(0.5);
         signs.pen.path("cut", glyphs::cross(at, 0.6 * m.chip_r));
         signs.reserve(Rect::around(at, 1.6 * m.chip_r, 1.6 * m.chip_r));
     }
-    for (from, to, both) in cuts(&now.run.links()) {
+    for (from, to, both) in cuts(&moment.run.links()) {
         if both && let Some(line) = frontier(context, from, to) {
             let ends = [line.x, line.y, line.right(), line.bottom()];
             signs.pen.path("frontier", path("M# #L# #", &ends));
@@ -44,22 +43,22 @@ pub(in crate::stage) fn draw_crosses(context: &Context<'_>, wires: &[Wire], sign
 
 /// Writes the tags. A tag for which there is no free place is left out.
 pub(in crate::stage) fn draw_tags(context: &Context<'_>, wires: &[Wire], signs: &mut Signs<'_>) {
-    let now = context.now;
-    let links = now.run.links();
+    let moment = context.moment;
+    let links = moment.run.links();
     for (from, to, both) in cuts(&links) {
         let parts = |wire: &&Wire| {
             let (a, b) = wire.link;
             (from.contains(a) && to.contains(b)) || (from.contains(b) && to.contains(a))
         };
-        let words = words(now, from, to, both);
+        let words = words(moment, from, to, both);
         _ = wires
             .iter()
             .filter(parts)
             .any(|wire| tag(signs, wire, "t-warn", &words));
     }
-    let (structure, network) = (now.structure, &now.run.settings().network);
+    let (structure, network) = (moment.structure, &moment.run.settings().network);
     let is_ring =
-        now.has_many_leaders() && structure.topology == Topology::Ring && structure.regions > 2;
+        moment.is_multi_leader() && structure.topology == Topology::Ring && structure.regions > 2;
     let mut told: Vec<(Place, Place)> = Vec::new();
     let mut distances = 0_u64;
     for wire in wires.iter().filter(|wire| !wire.is_cut) {
@@ -113,7 +112,7 @@ pub(in crate::stage) fn tag(signs: &mut Signs<'_>, wire: &Wire, tone: &str, text
     let (w, h) = signs.pen.tag_size(text);
     // The time of a cut runs.
     let more = if wire.is_cut {
-        slack(text, signs.pen.m.small)
+        slack(text, signs.pen.sizes.small)
     } else {
         0.0
     };
@@ -126,9 +125,9 @@ pub(in crate::stage) fn tag(signs: &mut Signs<'_>, wire: &Wire, tone: &str, text
 }
 
 /// "cut for 0.9 s".
-fn words(now: &Moment<'_>, these: Places, those: Places, both: bool) -> String {
+fn words(moment: &Moment<'_>, these: Places, those: Places, both: bool) -> String {
     let meet = |one: Places, other: Places| one.iter().any(|place| other.contains(place));
-    let began = now.last_turn(|kind| match kind {
+    let began = moment.last_state_change(|kind| match kind {
         Kind::Cut { from, to, .. } => {
             (meet(*from, these) && meet(*to, those)) || (meet(*from, those) && meet(*to, these))
         }
@@ -140,8 +139,8 @@ fn words(now: &Moment<'_>, these: Places, those: Places, both: bool) -> String {
         tr!(context: "state of a link", "cut one way")
     };
     match began
-        .filter(|_| now.shows.notes == Notes::All)
-        .map_or(0, |record| now.now_us.saturating_sub(record.at.0))
+        .filter(|_| moment.display.notes == Notes::All)
+        .map_or(0, |record| moment.now_us.saturating_sub(record.at.0))
     {
         0..1000 => ways.to_owned(),
         for_us => {
@@ -155,7 +154,7 @@ fn frontier(context: &Context<'_>, these: Places, those: Places) -> Option<Rect>
     let ground = |places: Places| {
         let regions = places
             .iter()
-            .map(|place| context.now.structure.region_of(place));
+            .map(|place| context.moment.structure.region_of(place));
         let grounds =
             regions.filter_map(|region| context.layout.grounds.get(usize::from(region.0)));
         grounds.copied().reduce(Rect::joined)

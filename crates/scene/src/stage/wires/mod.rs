@@ -8,15 +8,15 @@ use replication::primitives::ids::{NodeId, Place, RegionId};
 use replication::run::{ClientView, LinkView};
 use replication::scenario::{ProtocolKind, Topology};
 use replication::trace::MessageKind;
+use run_index::is_chatter;
 
-use super::Context;
-use super::notes;
 use super::pen::classes;
 use super::people::screen;
 use super::picture::Wire;
 use super::replicas::failover;
-use crate::picture::shape::Shape;
-use crate::records::is_chatter;
+use super::{Context, notes};
+use crate::appearance::Appearance;
+use crate::shapes::shape::Shape;
 
 /// The most wires that are shown only because they are cut or slow.
 const ODD_WIRES_MAX: usize = 8;
@@ -37,11 +37,14 @@ enum Use {
 /// wherever a message is on its way.
 pub(super) fn wires(context: &Context<'_>) -> Vec<Wire> {
     let Context {
-        now, layout, focus, ..
+        moment,
+        layout,
+        focus,
+        ..
     } = context;
-    let links = now.run.links();
+    let links = moment.run.links();
     let mut standing = standing(context);
-    if now.shows.failover_traces && !now.is_leaderless() {
+    if moment.display.failover_traces && !moment.is_leaderless() {
         // A cut that the visitor has made keeps its wire and its button, whoever leads by now.
         let cuts = links
             .iter()
@@ -49,10 +52,10 @@ pub(super) fn wires(context: &Context<'_>) -> Vec<Wire> {
         standing.extend(cuts.take(ODD_WIRES_MAX).map(|link| (link.from, link.to)));
     }
     standing.extend(
-        failover::undelivered(now)
+        failover::undelivered(moment)
             .into_iter()
             .map(|(link, _)| link)
-            .chain(failover::discard(now).map(|discard| discard.link)),
+            .chain(failover::discard(moment).map(|discard| discard.link)),
     );
     let mut pairs: Vec<((Place, Place), Use)> = Vec::new();
     let mut join = |a: Place, b: Place, why: Use| {
@@ -68,11 +71,15 @@ pub(super) fn wires(context: &Context<'_>) -> Vec<Wire> {
         join(*a, *b, Use::Plain);
     }
 
-    let asks = now.asks_for_lag();
-    for (_, message) in now.in_flight().iter().filter_map(|seq| now.message(*seq)) {
+    let asks = moment.polls_lag();
+    for (_, message) in moment
+        .in_flight()
+        .iter()
+        .filter_map(|seq| moment.message(*seq))
+    {
         if let Some((from, to)) = layout
             .ends(&message)
-            .filter(|_| !is_chatter(message.kind, asks) && !now.hides(&message))
+            .filter(|_| !is_chatter(message.kind, asks) && !moment.hides_message(&message))
         {
             let is_read = matches!(message.kind, MessageKind::Read | MessageKind::Answer);
             join(from, to, if is_read { Use::Read } else { Use::Plain });
@@ -92,7 +99,7 @@ pub(super) fn wires(context: &Context<'_>) -> Vec<Wire> {
         for asked in it.asked.iter() {
             let hub = layout.body(asked).map_or(client, |_| asked);
             join(client, hub, why);
-            if now.is_leaderless() {
+            if moment.is_leaderless() {
                 it.heard.iter().for_each(|copy| join(hub, copy, why));
             }
         }
@@ -106,9 +113,8 @@ pub(super) fn wires(context: &Context<'_>) -> Vec<Wire> {
                 match layout.body(asked) {
                     Some(_) => join(client, asked, Use::Plain),
                     // A coordinator that is not drawn has asked every copy.
-                    None => {
-                        (now.replicas()).for_each(|it| join(client, Place::Node(it.id), Use::Plain))
-                    }
+                    None => (moment.replicas())
+                        .for_each(|it| join(client, Place::Node(it.id), Use::Plain)),
                 }
             }
         }
@@ -116,7 +122,7 @@ pub(super) fn wires(context: &Context<'_>) -> Vec<Wire> {
     if let Some([first, _]) = two_reads::ways(context) {
         join(first.asker, Place::Node(first.copy), Use::Read);
     }
-    let proxy = now.structure.proxy().map(Place::Node);
+    let proxy = moment.structure.proxy().map(Place::Node);
     let hidden = proxy.filter(|proxy| layout.body(*proxy).is_none());
     if let Some(op) = focus.op {
         let client = Place::Client(op.client);
@@ -126,7 +132,7 @@ pub(super) fn wires(context: &Context<'_>) -> Vec<Wire> {
             .read
             .and_then(|read| read.asked.iter().next());
         let hub = coordinator.filter(|_| hidden.is_none()).unwrap_or(client);
-        let why = if !now.shows.verdicts {
+        let why = if !moment.display.verdicts {
             Use::Read
         } else {
             Use::Harm
@@ -150,13 +156,13 @@ pub(super) fn wires(context: &Context<'_>) -> Vec<Wire> {
         }
     }
     let runs = |place: Place| match place {
-        Place::Node(node) => now.nodes()[usize::from(node.0)].up,
+        Place::Node(node) => moment.nodes()[usize::from(node.0)].up,
         Place::Client(_) => true,
     };
     let wire = |((from, to), why): ((Place, Place), Use)| {
         let curve = layout.route(from, to)?;
         let link = match (hidden, to) {
-            (Some(proxy), Place::Client(_)) if !now.run.scenario().clients_coordinate() => {
+            (Some(proxy), Place::Client(_)) if !moment.run.scenario().clients_coordinate() => {
                 (from, proxy)
             }
             _ => (from, to),
@@ -166,18 +172,18 @@ pub(super) fn wires(context: &Context<'_>) -> Vec<Wire> {
             .filter(|it| it.cut && joins(it, link.0, link.1))
             .count();
         let stands = standing.contains(&(from, to)) || standing.contains(&(to, from));
-        let is_apart = now.structure.region_of(from) != now.structure.region_of(to);
+        let is_apart = moment.structure.region_of(from) != moment.structure.region_of(to);
         let is_cable = stands && is_apart && matches!(to, Place::Node(_));
         let looks = [
             (
-                why == Use::Plain && (now.is_leaderless() || context.is_idle(to)),
+                why == Use::Plain && (moment.is_leaderless() || context.is_idle(to)),
                 "quiet",
             ),
             (is_cable, "cable"),
             (why == Use::Write, "write"),
             (
                 why == Use::Write,
-                now.hue_class(context.quorums.write.and_then(|it| it.write())),
+                moment.hue_class(context.quorums.write.and_then(|it| it.write())),
             ),
             (why >= Use::Read, "read"),
             (why == Use::Harm, "bad"),
@@ -187,7 +193,7 @@ pub(super) fn wires(context: &Context<'_>) -> Vec<Wire> {
         ];
         let d = match ways_cut {
             2 => {
-                let (before, after) = curve.parted(1.2 * layout.metrics.chip_r);
+                let (before, after) = curve.parted(1.2 * layout.sizes.chip_r);
                 before.path() + &after.path()
             }
             _ => curve.path(),
@@ -213,7 +219,7 @@ pub(super) fn slow_us(links: &[LinkView], (a, b): (Place, Place)) -> u64 {
 
 /// The connections that exist even if no message is on its way.
 fn standing(context: &Context<'_>) -> Vec<(Place, Place)> {
-    let moment = context.now;
+    let moment = context.moment;
     if let Some(pairs) = notes::chain::wires(moment) {
         return pairs;
     }

@@ -3,10 +3,10 @@
 use replication::primitives::ids::{NodeId, Place};
 use replication::promise::Promise;
 use replication::trace::Kind;
+use run_index::RequestProgress;
 use text::tr;
 
-use crate::picture::geometry::Rect;
-use crate::query::requests::exchange::Exchange;
+use crate::shapes::geometry::Rect;
 use crate::stage::Context;
 use crate::stage::people::screen;
 use crate::stage::picture::Wire;
@@ -23,11 +23,11 @@ pub(in crate::stage) struct ReadWay {
 
 /// The first read and the second one, if a screen is red for them and they went to two copies.
 pub(in crate::stage) fn ways(context: &Context<'_>) -> Option<[ReadWay; 2]> {
-    let now = context.now;
+    let moment = context.moment;
     let violation = context
         .violation
         .filter(|violation| violation.promise == Promise::MonotonicReads)?;
-    let wrong = now.wrong_read(violation)?;
+    let wrong = moment.wrong_read(violation)?;
     let last = context.last[usize::from(wrong.client.0)]?;
     if screen::harm(context, &last).is_none() || context.changes.is_gone(&last) {
         return None;
@@ -36,16 +36,17 @@ pub(in crate::stage) fn ways(context: &Context<'_>) -> Option<[ReadWay; 2]> {
         violation
             .evidence
             .iter()
-            .find_map(|seq| match now.record(*seq)?.kind {
+            .find_map(|seq| match moment.record(*seq)?.kind {
                 Kind::Saw {
                     op,
                     key,
                     from,
                     held,
                 } if (op == wrong) == is_second => {
-                    let read = Exchange::of(now, now.index.op(op)?.invoked, None)?;
+                    let read =
+                        RequestProgress::of(moment, moment.index.requests.get(op)?.invoked, None)?;
                     let is_hub = |asked: &Place| {
-                        now.is_leaderless()
+                        moment.is_leaderless()
                             && *asked != Place::Node(from)
                             && context.layout.body(*asked).is_some()
                     };
@@ -56,7 +57,7 @@ pub(in crate::stage) fn ways(context: &Context<'_>) -> Option<[ReadWay; 2]> {
                             .find(is_hub)
                             .unwrap_or(Place::Client(op.client)),
                         copy: from,
-                        value: screen::shown(now, key, held),
+                        value: screen::shown(moment, key, held),
                     })
                 }
                 _ => None,

@@ -1,9 +1,9 @@
 //! Writes `docs/reference/figures.md` from the declarations of the figures.
 
 use expect_test::expect_file;
+use narration::quantity::{duration, listed};
 use replication::survey::{BUDGETS_US, LATE_US, MOMENTS_US};
 
-use crate::quantity::{duration, listed};
 use crate::survey::figures::*;
 
 const HEAD: &str = "# Survey metrics

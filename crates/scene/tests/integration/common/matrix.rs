@@ -60,9 +60,10 @@ impl Made<'_> {
             )
         };
         let clients: Vec<String> = (0..self.clients).map(client).collect();
-        let lag = match self.protocol.contains("leaderless") {
-            true => r#""peer_ms": 120,"#,
-            false => r#""replication_lag_ms": 150, "lag_split": { "on_wire": 1 },"#,
+        let lag = if self.protocol.contains("leaderless") {
+            r#""peer_ms": 120,"#
+        } else {
+            r#""replication_lag_ms": 150, "lag_split": { "on_wire": 1 },"#
         };
         format!(
             r#"{{ "version": 1, "title": "A system", "story": "All at once.", "seed": 5, {regions}

@@ -49,8 +49,8 @@ impl Watched {
 
 /// Every shipped scenario, with its file's name.
 pub fn shipped() -> Vec<(String, Scenario)> {
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../scenarios");
-    let files = trials::files(folder);
+    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../scenarios");
+    let files = test_support::files(folder);
     let read = |path: &std::path::PathBuf| {
         let bytes = std::fs::read(path).expect("a file that can be read");
         let name = path
@@ -69,8 +69,8 @@ pub fn shipped() -> Vec<(String, Scenario)> {
 
 /// Every scenario of the core's interaction scripts, with its file's name. Each is about one thing.
 pub fn interactions() -> Vec<(String, Scenario)> {
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../replication/tests/interactions");
-    let files = trials::files(folder);
+    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../replication/tests/interactions");
+    let files = test_support::files(folder);
     let mut found = Vec::new();
     for path in files {
         let name = path

@@ -1,6 +1,6 @@
 //! Finds things on a stage, and checks that they can be read.
 
-use scene::picture::geometry::Rect;
+use scene::shapes::geometry::Rect;
 use scene::stage::{Actor, Stage};
 use scene::{Form, Shape};
 

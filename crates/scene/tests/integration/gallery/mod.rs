@@ -16,12 +16,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 use std::{env, fs};
 
+use narration::glossary::TERMS;
 use replication::primitives::time::SimTime;
 use replication::scenario::Scenario;
-use scene::glossary::TERMS;
 use serde_json::{Map, Value as Json, json};
 
-const ROOT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../..");
+const ROOT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../..");
 
 #[test]
 fn the_cards_show_what_the_stories_do() {
@@ -35,7 +35,7 @@ fn the_cards_show_what_the_stories_do() {
         }
     }
     let mut kept = BTreeMap::new();
-    for path in trials::files(&folder) {
+    for path in test_support::files(&folder) {
         let name = path.file_name().unwrap().display().to_string();
         kept.insert(name, fs::read_to_string(path).unwrap());
     }
@@ -71,14 +71,13 @@ fn files() -> Result<BTreeMap<String, String>, String> {
         let file = entry["file"].as_str().ok_or("a story has no file")?;
         let in_file = |why| format!("{file}: {why}");
         let text = text(entry["folder"].as_str().unwrap_or("scenarios"), file)?;
-        let mut facts = match entry["folder"] == "histories" {
-            true => card::facts_of_history(&text),
-            false => {
-                let still = card::at_key_moment(&text, &entry).map_err(in_file)?;
-                let facts = card::facts(still.run().scenario(), &entry).map_err(in_file)?;
-                files.insert(format!("{file}.svg"), card::picture(&still));
-                facts
-            }
+        let mut facts = if entry["folder"] == "histories" {
+            card::facts_of_history(&text)
+        } else {
+            let still = card::at_key_moment(&text, &entry).map_err(in_file)?;
+            let facts = card::facts(still.run().scenario(), &entry).map_err(in_file)?;
+            files.insert(format!("{file}.svg"), card::picture(&still));
+            facts
         };
         if entry["folder"].is_string() {
             facts["folder"] = entry["folder"].clone();

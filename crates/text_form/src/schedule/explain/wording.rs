@@ -154,9 +154,10 @@ impl Verifier<'_> {
             WriteFate::Arrived(at) => {
                 let event = self.trace.event_of(write);
                 let operation = event.and_then(|event| self.program.operation(event));
-                let although = match operation.is_some_and(|it| self.is_unanswered(it.op)) {
-                    true => format!(", although {} gets no answer", self.writer(write)),
-                    false => String::new(),
+                let although = if operation.is_some_and(|it| self.is_unanswered(it.op)) {
+                    format!(", although {} gets no answer", self.writer(write))
+                } else {
+                    String::new()
                 };
                 format!("{what} has reached {name} {}{although}", when(at))
             }

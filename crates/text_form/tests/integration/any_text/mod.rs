@@ -4,7 +4,7 @@ mod held;
 
 use std::fmt::Write;
 
-use trials::try_all;
+use test_support::try_all;
 
 use crate::{known, one};
 
@@ -60,7 +60,9 @@ fn whatever_a_text_has_it_is_read_or_refused() {
         counts[usize::from(held::text_form(&text.join("\n")))] += 1;
     });
     assert!(
-        counts.iter().all(|count| trials::exceeds(*count, 300)),
+        counts
+            .iter()
+            .all(|count| test_support::exceeds(*count, 300)),
         "{counts:?}"
     );
 }

@@ -6,8 +6,8 @@ mod oracle;
 
 use std::collections::BTreeMap;
 
+use test_support::Random;
 use text_form::read_playable;
-use trials::Random;
 
 use crate::figures::shipped;
 use crate::one;
@@ -47,17 +47,20 @@ impl Counts {
 #[test]
 fn after_one_mutation_of_a_shipped_figure_no_stated_cause_is_false() {
     let mut counts = Counts::default();
-    for text in trials::sweep(shipped().iter().flat_map(|text| mutations::of_lines(text))) {
+    for text in test_support::sweep(shipped().iter().flat_map(|text| mutations::of_lines(text))) {
         counts.check(&text);
     }
-    assert!(trials::exceeds(counts.with_a_cause(), 500), "{counts:?}");
+    assert!(
+        test_support::exceeds(counts.with_a_cause(), 500),
+        "{counts:?}"
+    );
 }
 
 #[test]
 #[ignore = "slow"]
 fn with_other_settings_and_more_faults_no_stated_cause_is_false() {
     let (texts, mut counts) = (shipped(), Counts::default());
-    for seed in trials::sweep(0..3_000_u64) {
+    for seed in test_support::sweep(0..3_000_u64) {
         let random = &mut Random::of(seed << 16);
         let mut text = mutations::with_another_setting(one(&texts, random).as_str(), random);
         for _ in 0..random.between(0, 3) {
@@ -68,5 +71,8 @@ fn with_other_settings_and_more_faults_no_stated_cause_is_false() {
         }
         counts.check(&text);
     }
-    assert!(trials::exceeds(counts.with_a_cause(), 1_000), "{counts:?}");
+    assert!(
+        test_support::exceeds(counts.with_a_cause(), 1_000),
+        "{counts:?}"
+    );
 }

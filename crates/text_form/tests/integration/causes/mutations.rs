@@ -1,6 +1,6 @@
 //! Small changes to a text, of the kind that an author makes by mistake.
 
-use trials::Random;
+use test_support::Random;
 
 use crate::one;
 

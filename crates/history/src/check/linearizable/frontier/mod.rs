@@ -405,9 +405,10 @@ impl<'a> Sweep<'a> {
         let mut next: Vec<Configuration> = Vec::new();
         let mut behind = Vec::new();
         for configuration in std::mem::take(&mut self.at.front) {
-            match configuration.has(slot) {
-                true => next.push(configuration),
-                false => behind.push(configuration),
+            if configuration.has(slot) {
+                next.push(configuration)
+            } else {
+                behind.push(configuration)
             }
         }
         let mut seen = Seen::default();
@@ -525,9 +526,10 @@ impl<'a> Sweep<'a> {
             }
         }
         let any = 0..self.at.demand.len() as u32;
-        let values: &mut dyn Iterator<Item = u32> = match wanted.any {
-            true => &mut any.into_iter(),
-            false => &mut wanted.values.iter().copied(),
+        let values: &mut dyn Iterator<Item = u32> = if wanted.any {
+            &mut any.into_iter()
+        } else {
+            &mut wanted.values.iter().copied()
         };
         for value in values {
             if let Some(class) = self.write_of[value as usize] {

@@ -170,14 +170,15 @@ impl<'a> Judge<'a> {
             self.unbroken.within = Pairs::Open;
         }
         // The pairs across keys are looked at in any case, to find out whether there are any.
-        let across = match self.guarantee.asks_writes() {
-            true => self.across(steps, &mut |judge, pair, steps| {
+        let across = if self.guarantee.asks_writes() {
+            self.across(steps, &mut |judge, pair, steps| {
                 let pairs = judge.ask(pair, steps);
                 let found = *pairs.as_ref().unwrap_or(&Pairs::Open);
                 judge.unbroken.across = judge.unbroken.across.max(found);
                 pairs.map(drop)
-            }),
-            false => Ok(()),
+            })
+        } else {
+            Ok(())
         };
         let circle = within.and(across).and_then(|()| self.circle(steps));
         circle.map(|()| self.unbroken).map_err(|places| Broken {
@@ -284,9 +285,10 @@ impl<'a> Judge<'a> {
         }
         // If the times allow an order that keeps the guarantee, nothing says that the primary had another one.
         let is_kept = is_sure || has_edge && self.versions.is_timed[known.key.0 as usize];
-        Ok(match is_kept && known.is_whole {
-            true => Pairs::Kept,
-            false => Pairs::Open,
+        Ok(if is_kept && known.is_whole {
+            Pairs::Kept
+        } else {
+            Pairs::Open
         })
     }
 
@@ -422,9 +424,10 @@ impl<'a> Judge<'a> {
 fn known(versions: &Versions, is_of_own: bool) -> Vec<Known> {
     let all = versions.operations.iter().enumerate();
     let all = all.filter_map(|(place, one)| {
-        let version = match is_of_own {
-            true => one.wrote().map(|_| Some(place))?,
-            false => one.saw().map(|_| versions.seen[place])?,
+        let version = if is_of_own {
+            one.wrote().map(|_| Some(place))?
+        } else {
+            one.saw().map(|_| versions.seen[place])?
         };
         Some(Known {
             session: one.session,

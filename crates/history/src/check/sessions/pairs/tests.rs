@@ -1,4 +1,4 @@
-use trials::{exceeds, try_all};
+use test_support::{exceeds, try_all};
 
 use crate::tests::definitions::{Sort, by_coarse_clock, only, random_history};
 use crate::{Budget, History, Operation, Report, ValueId, Verdict, judge, judge_one_primary};

@@ -71,9 +71,10 @@ impl Budgets {
             let leaderless = scenario.structure.kind == ProtocolKind::Leaderless;
             Terms {
                 from,
-                paths: match are_set {
-                    true => settings.paths.clone(),
-                    false => Vec::new(),
+                paths: if are_set {
+                    settings.paths.clone()
+                } else {
+                    Vec::new()
                 },
                 answer: match settings.read_quorum {
                     _ if !leaderless => 1,

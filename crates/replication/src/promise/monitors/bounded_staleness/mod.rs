@@ -199,9 +199,10 @@ impl BoundedStaleness {
         let mut looks = self.looks[client].iter().filter(|look| look.key == key);
         // If a request arrives twice, the replica answers twice. It may even look the key up again after the
         // answer.
-        let look = match read.budget.one_answers {
-            true => looks.find(|look| look.node == from && look.held == held),
-            false => looks.next(),
+        let look = if read.budget.one_answers {
+            looks.find(|look| look.node == from && look.held == held)
+        } else {
+            looks.next()
         };
         let Some(look) = look.copied() else {
             return;
@@ -369,11 +370,10 @@ impl Monitor for BoundedStaleness {
         let (key, node) = (names.key(key), names.node(look.node));
         let path = names_path(case.scenario, budget.path);
         let saw = words::all_shown(names, case.held(shown));
-        let answered = match budget.one_answers {
-            true => tr!("{node} answered {reader}’s read of {key} with {saw}"),
-            false => {
-                tr!("{reader}’s read of {key} came to {node} first, and was answered with {saw}")
-            }
+        let answered = if budget.one_answers {
+            tr!("{node} answered {reader}’s read of {key} with {saw}")
+        } else {
+            tr!("{reader}’s read of {key} came to {node} first, and was answered with {saw}")
         };
         let mut clause = match budget.max_us {
             Some(max_us) if look.at.since_us(oldest.at) > max_us => tr!(

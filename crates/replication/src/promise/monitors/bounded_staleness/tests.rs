@@ -1,5 +1,5 @@
 use serde_json::json;
-use trials::{Random, exceeds, try_all};
+use test_support::{Random, exceeds, try_all};
 
 use crate::primitives::ids::{Held, KeyId, NodeId, OpId, Version, WriteId};
 use crate::primitives::time::SimTime;

@@ -299,9 +299,10 @@ fn describe_causal_chain(steps: &[Step], case: &Case<'_>) -> String {
                         sent_again = Again::retry_clause(step.again)
                     )
                 });
-                match is_last {
-                    true => tr!("{somebody_wrote} and heard “done”"),
-                    false => tr!("{somebody_wrote}, heard “done”"),
+                if is_last {
+                    tr!("{somebody_wrote} and heard “done”")
+                } else {
+                    tr!("{somebody_wrote}, heard “done”")
                 }
             }
             Some(Kind::Saw {
@@ -311,9 +312,10 @@ fn describe_causal_chain(steps: &[Step], case: &Case<'_>) -> String {
                 held,
             }) => {
                 let saw = |value: String| tr!("{who} saw {value}", who = names.client(op.client));
-                match is_first {
-                    true => words::with_comma(&saw(words::shown_from(names, key, held, from))),
-                    false => saw(words::chip(step.write).to_string()),
+                if is_first {
+                    words::with_comma(&saw(words::shown_from(names, key, held, from)))
+                } else {
+                    saw(words::chip(step.write).to_string())
                 }
             }
             _ => String::new(),

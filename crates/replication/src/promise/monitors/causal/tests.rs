@@ -1,5 +1,5 @@
 use serde_json::json;
-use trials::{exceeds, try_all};
+use test_support::{exceeds, try_all};
 
 use crate::primitives::ids::{Change, Held, KeyId, OpId, Position, Version, WriteId};
 use crate::promise::monitors::causal::Causal;

@@ -32,9 +32,10 @@ pub(super) struct Apart {
 
 impl Disks {
     pub fn new(structure: &Structure) -> Self {
-        match structure.has_one_log() {
-            true => Disks::Logs(ReplicaLogs::new(structure)),
-            false => Disks::Registers(Registers::new(structure)),
+        if structure.has_one_log() {
+            Disks::Logs(ReplicaLogs::new(structure))
+        } else {
+            Disks::Registers(Registers::new(structure))
         }
     }
 
@@ -127,9 +128,12 @@ fn add_apart(registers: &Registers, key: KeyId, apart: &mut Vec<Apart>) {
             .map_or(&[][..], |merged| &merged.parts)
     };
     let is_merged = copies.clone().any(|node| !parts(node).is_empty());
-    let disk = |node: NodeId| match is_merged {
-        true => parts(node),
-        false => registers.held(node, key),
+    let disk = |node: NodeId| {
+        if is_merged {
+            parts(node)
+        } else {
+            registers.held(node, key)
+        }
     };
     let all = || copies.clone().flat_map(disk);
     let is_replaced = |stored: &Stored| {

@@ -272,13 +272,15 @@ impl Monitor for Convergence {
         let mut unnamed = 0;
         for node in lacking_nodes(apart) {
             let is_named = cause.evidence.iter().any(|seq| case.names_node(*seq, node));
-            let says = match is_named {
-                true => None,
-                false => case.says_something(node, *rested),
+            let says = if is_named {
+                None
+            } else {
+                case.says_something(node, *rested)
             };
-            match is_named || says.is_some() {
-                true => lacking.push(names.node(node)),
-                false => unnamed += 1,
+            if is_named || says.is_some() {
+                lacking.push(names.node(node))
+            } else {
+                unnamed += 1
             }
             evidence.extend(says);
         }

@@ -208,13 +208,14 @@ impl Lost {
         }
         let (leader, when) = (case.names().node(*node), words::moment(*at));
         let write = words::chip(acked.write);
-        let mut clause = match promoted < acked.ended {
-            true => tr!(
+        let mut clause = if promoted < acked.ended {
+            tr!(
                 "But {clause}",
                 clause =
                     tr!("{leader} had become leader of epoch {epoch} at {when}, without {write}")
-            ),
-            false => took_over(case, promoted, acked.write).unwrap_or_default(),
+            )
+        } else {
+            took_over(case, promoted, acked.write).unwrap_or_default()
         };
         if let Some(lacking) = lacking
             && let Some(cause) = lacking.describe_causes(case, missing, Since::JustTold)
@@ -253,9 +254,10 @@ impl Lost {
             if disk_lost {
                 held_until = Some(ended.max(crashed.seq));
             }
-            let and_disk_lost = match disk_lost {
-                true => tr!(", and its disk was lost"),
-                false => "",
+            let and_disk_lost = if disk_lost {
+                tr!(", and its disk was lost")
+            } else {
+                ""
             };
             told.push(tr!(
                 "{replica} crashed at {time}{and_disk_lost}.",
@@ -341,9 +343,10 @@ impl Lost {
             };
             evidence.push(until);
             let clause = gone(case, until, Tense::Told);
-            told.push(match until == at {
-                true => tr!(context: "“it” is a write", "{clause}, and no other disk has it."),
-                false => words::full_stop(&clause),
+            told.push(if until == at {
+                tr!(context: "“it” is a write", "{clause}, and no other disk has it.")
+            } else {
+                words::full_stop(&clause)
             });
         }
         told
@@ -404,9 +407,10 @@ impl Lost {
         let mut all = nodes.flat_map(|node| of_node(case, node, self.missing, (None, self.at)));
         let gone_last = || {
             all.by_ref().fold(None, |last: Option<Holding>, holding| {
-                match last.is_some_and(|last| last.until >= holding.until) {
-                    true => last,
-                    false => Some(holding),
+                if last.is_some_and(|last| last.until >= holding.until) {
+                    last
+                } else {
+                    Some(holding)
                 }
             })
         };
@@ -519,23 +523,24 @@ fn gone(case: &Case<'_>, until: Seq, tense: Tense) -> String {
         },
         Kind::HintGone { home, expired, .. } => {
             let other_replica = case.names().node(home);
-            match expired {
-                true => match tense {
+            if expired {
+                match tense {
                     Tense::Told => {
                         tr!(context: "“it” is a write", "{replica}, which had kept it for {other_replica}, dropped it because it was too old at {when}")
                     }
                     Tense::Before => {
                         tr!(context: "“it” is a write", "{replica}, which had kept it for {other_replica}, had dropped it because it was too old at {when}")
                     }
-                },
-                false => match tense {
+                }
+            } else {
+                match tense {
                     Tense::Told => {
                         tr!(context: "“it” is a write", "{replica}, which had kept it for {other_replica}, delivered it at {when}")
                     }
                     Tense::Before => {
                         tr!(context: "“it” is a write", "{replica}, which had kept it for {other_replica}, had delivered it at {when}")
                     }
-                },
+                }
             }
         }
         _ => String::new(),

@@ -160,9 +160,10 @@ impl NoAckedWriteLost {
         let structure = &scenario.structure;
         NoAckedWriteLost {
             sessions: Sessions::new(scenario.clients.len()),
-            disks: match structure.has_one_log() {
-                true => Disks::Logs(InLogs::new(structure)),
-                false => Disks::Registers(InRegisters::new(scenario)),
+            disks: if structure.has_one_log() {
+                Disks::Logs(InLogs::new(structure))
+            } else {
+                Disks::Registers(InRegisters::new(scenario))
             },
             in_flight: needs_messages(scenario).then(|| InFlight::new(scenario)),
             undecided: Vec::new(),

@@ -53,9 +53,10 @@ pub(super) fn explain(finding: &Finding, case: &Case<'_>) -> Violation {
         Collision::Kept => (finding.at, None),
     };
     let by_clock = matches!(lost.version, Version::Stamp { .. }) && !kept.version.wins_by_arrival();
-    let mut told = match finding.reversed && by_clock {
-        true => reversed(&lost, &kept, case, &mut evidence),
-        false => overlapped(&lost, &kept, finding, case, &mut evidence),
+    let mut told = if finding.reversed && by_clock {
+        reversed(&lost, &kept, case, &mut evidence)
+    } else {
+        overlapped(&lost, &kept, finding, case, &mut evidence)
     };
     let replica = node.map_or(tr!("the database"), |node| names.node(node));
     told.push(tr!(

@@ -46,9 +46,10 @@ impl Disks {
         Disks {
             keys,
             stores,
-            content: match structure.has_one_log() {
-                true => Content::Positions(vec![Vec::new(); nodes * keys]),
-                false => Content::Registers(Registers::new(structure)),
+            content: if structure.has_one_log() {
+                Content::Positions(vec![Vec::new(); nodes * keys])
+            } else {
+                Content::Registers(Registers::new(structure))
             },
             kinds: [KeySet::default(); 2],
         }
@@ -89,10 +90,13 @@ impl Disks {
             version,
             registers.held(node, key),
         ) {
-            (Some(merged), Version::Dotted { dot, seen }, _) => match seen.covers(*dot) {
-                true => !merged.dots.covers_all(seen),
-                false => !merged.dots.covers(*dot),
-            },
+            (Some(merged), Version::Dotted { dot, seen }, _) => {
+                if seen.covers(*dot) {
+                    !merged.dots.covers_all(seen)
+                } else {
+                    !merged.dots.covers(*dot)
+                }
+            }
             // Once a deletion is forgotten, a disk without the key misses nothing up to it.
             (_, _, []) => !registers
                 .last_forgotten(key)

@@ -217,9 +217,10 @@ impl Group {
         if self.role == Role::Leader || has_leader || self.is_outside(ctx) {
             return;
         }
-        match self.is_ahead_of(last) {
-            true => self.candidate.refused = Some(asker),
-            false => self.send(asker, Body::PreVote { round }, ctx),
+        if self.is_ahead_of(last) {
+            self.candidate.refused = Some(asker)
+        } else {
+            self.send(asker, Body::PreVote { round }, ctx)
         }
     }
 

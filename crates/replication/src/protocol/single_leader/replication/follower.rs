@@ -119,9 +119,10 @@ impl Group {
     ) -> usize {
         let upgraded = |node: NodeId| ctx.settings.upgraded & node.bit() != 0;
         let foreign = |entry: &Entry| entry.stream == Stream::WriteAheadLog;
-        let first = match upgraded(leader) != upgraded(self.id) {
-            true => entries.iter().position(foreign),
-            false => None,
+        let first = if upgraded(leader) != upgraded(self.id) {
+            entries.iter().position(foreign)
+        } else {
+            None
         };
         if let (Some(first), false) = (first, self.follower.stopped) {
             let (node, partition, position) = (self.id, self.partition, entries[first].position);

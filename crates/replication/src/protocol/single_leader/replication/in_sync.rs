@@ -229,9 +229,10 @@ impl Group {
         if members != asked.members && asked.epoch == self.epoch {
             return;
         }
-        let acked = match ctx.settings.options.ack_leader_alone {
-            true => self.committed,
-            false => self.leading.acked,
+        let acked = if ctx.settings.options.ack_leader_alone {
+            self.committed
+        } else {
+            self.leading.acked
         };
         let progress = self.leading.progress.iter().enumerate();
         let wanted = progress.filter(|(node, progress)| {

@@ -286,9 +286,12 @@ impl Group {
         self.mind_lease(ctx);
         let (node, partition, epoch) = (self.id, self.partition, self.epoch);
         let counts_sent = defect::is(ctx.structure, Defect::AckOnSend);
-        let persisted = |progress: &Progress| match counts_sent {
-            true => i64::from(progress.next) - 1,
-            false => i64::from(progress.matched),
+        let persisted = |progress: &Progress| {
+            if counts_sent {
+                i64::from(progress.next) - 1
+            } else {
+                i64::from(progress.matched)
+            }
         };
         let held = match ctx.settings.ack {
             // Nothing is left to commit.

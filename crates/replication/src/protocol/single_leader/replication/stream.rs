@@ -64,9 +64,10 @@ impl Group {
 
     /// How many entries may be sent.
     fn sendable(&self, ctx: GroupCtx<'_, '_>) -> u32 {
-        match self.sends_from_disk(ctx) {
-            true => self.persisted,
-            false => self.length(),
+        if self.sends_from_disk(ctx) {
+            self.persisted
+        } else {
+            self.length()
         }
     }
 

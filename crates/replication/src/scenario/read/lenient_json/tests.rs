@@ -1,4 +1,4 @@
-use trials::{exceeds, try_all};
+use test_support::{exceeds, try_all};
 
 use super::*;
 use crate::scenario::Scenario;
@@ -125,26 +125,13 @@ fn a_file_may_be_in_utf_16() {
     for unit in [u16::to_le_bytes, u16::to_be_bytes] {
         let marked = format!("\u{feff}{SHIPPED}");
         let bytes: Vec<u8> = marked.encode_utf16().flat_map(unit).collect();
-        assert_eq!(text_of(&bytes).as_deref(), Some(SHIPPED));
         let read = Scenario::from_typed(&bytes).unwrap();
         assert_eq!(Ok(read), Scenario::from_bytes(SHIPPED.as_bytes()));
+        let unmarked = Scenario::from_typed(&bytes[2..]).unwrap_err();
         assert_eq!(
-            text_of(&bytes[2..]).as_deref(),
-            Some(SHIPPED),
-            "without a mark"
+            unmarked.to_string(),
+            "line 1: not UTF-8. Save the file as UTF-8"
         );
-        assert_eq!(text_of(&bytes[..bytes.len() - 1]), None);
-    }
-}
-
-#[test]
-fn a_file_may_be_in_utf_32() {
-    for number in [u32::to_le_bytes, u32::to_be_bytes] {
-        let marked = format!("\u{feff}{SHIPPED}");
-        let bytes: Vec<u8> = marked.chars().map(u32::from).flat_map(number).collect();
-        assert_eq!(text_of(&bytes).as_deref(), Some(SHIPPED));
-        assert_eq!(text_of(&bytes[4..]).as_deref(), Some(SHIPPED));
-        assert_eq!(text_of(&bytes[..bytes.len() - 1]), None);
     }
 }
 

@@ -36,9 +36,10 @@ impl Scenario {
 
     /// The place at which a node works on an operation. That is the node, unless clients coordinate and it is their proxy.
     pub fn place_of(&self, node: NodeId, op: OpId) -> Place {
-        match node.0 == self.structure.nodes && self.clients_coordinate() {
-            true => Place::Client(op.client),
-            false => Place::Node(node),
+        if node.0 == self.structure.nodes && self.clients_coordinate() {
+            Place::Client(op.client)
+        } else {
+            Place::Node(node)
         }
     }
 

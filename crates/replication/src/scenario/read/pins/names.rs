@@ -23,9 +23,10 @@ pub(crate) fn spell_out(document: &mut Json) -> Read<()> {
     };
     let has_regions = document.get("regions").is_some();
     let needs_regions = !has_regions && fields::KIND.chosen(document) == Some("multi_leader");
-    let list = match needs_regions {
-        true => at.list(2..=*limits::REGIONS.end(), "leaders")?,
-        false => at.list(1..=*limits::NODES.end() as usize, "names")?,
+    let list = if needs_regions {
+        at.list(2..=*limits::REGIONS.end(), "leaders")?
+    } else {
+        at.list(1..=*limits::NODES.end() as usize, "names")?
     };
     let mut names: Vec<&str> = Vec::new();
     for at in list {

@@ -2,7 +2,7 @@
 //! replicas would behave like these.
 
 use serde_json::json;
-use trials::{Random, exceeds, try_all};
+use test_support::{Random, exceeds, try_all};
 
 use crate::primitives::ids::{Dot, KeyId, NodeId, Place, Places, Vector, Version, WriteId};
 use crate::promise::monitors::convergence::tests::with_anti_entropy;
@@ -289,9 +289,10 @@ fn random_history(random: &mut Random, on: On) -> HistoryBuilder {
                 }
             }
             16 => {
-                match random.percent(50) {
-                    true => history.crashed(node),
-                    false => history.lost_its_disk(node),
+                if random.percent(50) {
+                    history.crashed(node)
+                } else {
+                    history.lost_its_disk(node)
                 }
                 if random.percent(70) {
                     history.restarted(node);
@@ -299,12 +300,11 @@ fn random_history(random: &mut Random, on: On) -> HistoryBuilder {
             }
             17 if random.percent(40) => {
                 history.push(None, Kind::Paused { node });
-                match random.percent(50) {
-                    true => drop(history.push(None, Kind::Resumed { node })),
-                    false => {
-                        history.crashed(node);
-                        history.restarted(node);
-                    }
+                if random.percent(50) {
+                    history.push(None, Kind::Resumed { node });
+                } else {
+                    history.crashed(node);
+                    history.restarted(node);
                 }
             }
             17 => history.restarted(node),

@@ -2,7 +2,7 @@ pub(crate) mod other_checkers;
 
 use std::slice;
 
-use trials::{Random, exceeds, try_all};
+use test_support::{Random, exceeds, try_all};
 
 use crate::primitives::ids::{ClientId, Dot, Held, KeyId, OpId, Value, Vector, Version, WriteId};
 use crate::promise::monitors::linearizable::monitor::{Finding, Linearizable};

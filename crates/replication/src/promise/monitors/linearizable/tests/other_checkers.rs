@@ -3,10 +3,10 @@
 
 use stateright::semantics::register::{Register, RegisterOp, RegisterRet};
 use stateright::semantics::{ConsistencyTester, LinearizabilityTester};
+use test_support::try_all;
 use todc_utils::linearizability::WGLChecker;
 use todc_utils::linearizability::history::{Action, History};
 use todc_utils::specifications::register::{RegisterOperation, RegisterSpecification};
-use trials::try_all;
 
 use crate::primitives::ids::WriteId;
 use crate::promise::monitors::linearizable::tests::{Operation, operations, random_history};
@@ -41,7 +41,7 @@ fn assert_agreement(histories: u64, judge: Judge) {
     assert!(
         judged
             .iter()
-            .all(|count| trials::exceeds(*count, histories / 5)),
+            .all(|count| test_support::exceeds(*count, histories / 5)),
         "{judged:?}"
     );
 }
@@ -80,9 +80,12 @@ fn wing_gong_lowe(operations: &[Operation]) -> bool {
     let all = moments(operations)
         .into_iter()
         .chain(open.map(|place| (place, false)));
-    let actions = all.map(|(place, begins)| match begins {
-        true => (place, Action::Call(called(&operations[place]))),
-        false => (place, Action::Response(returned(&operations[place]))),
+    let actions = all.map(|(place, begins)| {
+        if begins {
+            (place, Action::Call(called(&operations[place])))
+        } else {
+            (place, Action::Response(returned(&operations[place])))
+        }
     });
     WGLChecker::<RegisterSpecification<u32>>::is_linearizable(History::from_actions(
         actions.collect(),

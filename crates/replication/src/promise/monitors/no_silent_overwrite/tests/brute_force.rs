@@ -2,7 +2,7 @@
 //! two writes can meet anywhere. No replica would behave like these.
 
 use serde_json::json;
-use trials::{Random, exceeds, try_all};
+use test_support::{Random, exceeds, try_all};
 
 use crate::primitives::ids::{ClientId, Dot, Held, KeyId, NodeId, Value, Vector, Version, WriteId};
 use crate::promise::monitors::no_silent_overwrite::NoSilentOverwrite;
@@ -200,9 +200,10 @@ fn all_met(trace: &[Record]) -> Vec<Met> {
                 newest,
             } if !is_of_a_copy(trace, place) => {
                 for (other, held) in on_disk(&trace[..place], node, key) {
-                    let (dropped, by, loses) = match newest {
-                        true => (other, write, version.supersedes(&held)),
-                        false => (write, other, held.supersedes(&version)),
+                    let (dropped, by, loses) = if newest {
+                        (other, write, version.supersedes(&held))
+                    } else {
+                        (write, other, held.supersedes(&version))
                     };
                     let conflict = false;
                     if loses {

@@ -3,7 +3,7 @@
 //! can, sometimes several things at one moment.
 
 use serde_json::json;
-use trials::{Random, exceeds, try_all};
+use test_support::{Random, exceeds, try_all};
 
 use crate::primitives::ids::{
     Change, ClientId, Dot, Held, KeyId, KeySet, NodeId, OpId, Value, Version, WriteId,

@@ -1,0 +1,294 @@
+//! The list of fixes: which rows it shows, and how a visitor tries one after the other.
+//!
+//! A list is about the run that its search was made for. It stays while the visitor is in that run, with or without one of
+//! the fixes.
+
+use narration::FixRow;
+use playground::Playground;
+use replication::fixes::{Finding, RealSystem};
+use replication::scenario::Scenario;
+
+use crate::edit::playground::{Click, apply_click};
+use crate::edit::story::{self, without_narration};
+use crate::edit::{EditError, Transition};
+use crate::scenario_changes::presets::best_known;
+use crate::searches::fixes::{Job, WorkProgress};
+use crate::store::PageState;
+
+/// How many fixes that keep the promise are shown at first.
+const HOLDING_SHOWN: usize = 3;
+/// How many of the others are.
+const FAILING_SHOWN: usize = 2;
+/// How many words the rows may have that are shown at first: those that keep the promise, and all together. Each group shows
+/// at least one row.
+const WORDS_SHOWN: [usize; 2] = [58, 76];
+/// How the visitor's run differs from that of a list.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum InForce {
+    /// It does not.
+    NoFix,
+    /// By the fix with this number.
+    Fix(usize),
+}
+
+/// One of the parts of the list.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct FixGroup {
+    /// Its rows.
+    pub rows: Vec<FixRow>,
+    /// How many of them are shown at first.
+    pub shown: usize,
+}
+
+impl FixGroup {
+    fn of(rows: Vec<FixRow>, rows_max: usize, words_max: usize) -> FixGroup {
+        let fits = |count: &usize| rows[..*count].iter().map(words).sum::<usize>() <= words_max;
+        let most = rows_max.min(rows.len());
+        let shown = (1..=most).rfind(fits).unwrap_or(most.min(1));
+        FixGroup { rows, shown }
+    }
+}
+
+impl Job {
+    /// The fixes that keep the promise, those that do not, and those with which this story no longer tests it.
+    ///
+    /// Rows come only when their order is final, so none moves under a finger: first the advice, and at the end the others.
+    pub fn groups(&self) -> [FixGroup; 3] {
+        let is_going = self.progress() == WorkProgress::Going;
+        if is_going && !self.work().is_decided() {
+            return Default::default();
+        }
+        let (mut holding, mut rest): (Vec<_>, Vec<_>) =
+            self.rows().into_iter().partition(|row| row.is_advised);
+        let advised = holding.len();
+        if is_going {
+            rest.clear();
+        }
+        let helping = rest.partition_point(|row| row.finding <= Finding::Unproven);
+        holding.extend(rest.drain(..helping));
+        let holding = FixGroup::of(holding, HOLDING_SHOWN.min(advised), WORDS_SHOWN[0]);
+        let used: usize = holding.rows[..holding.shown].iter().map(words).sum();
+        let untested = FixGroup {
+            rows: rest.split_off(rest.partition_point(|row| row.finding < Finding::Untested)),
+            shown: 0,
+        };
+        let failing = FixGroup::of(rest, FAILING_SHOWN, WORDS_SHOWN[1].saturating_sub(used));
+        [holding, failing, untested]
+    }
+
+    /// All rows. If the run is like no real system, a row says how a well-known one has its fix.
+    fn rows(&self) -> Vec<FixRow> {
+        let mut rows = narration::fix_rows(self.work());
+        let (scenario, _) = self.subject();
+        if !self.work().has_real_system() {
+            let example = RealSystem::named(scenario, best_known(scenario.structure.kind).1)
+                .keeping(self.work().promise());
+            for row in &mut rows {
+                let said = example.says_of(self.work().fix(row.number)).into_iter();
+                let said = said.filter(|it| it.how.is_some());
+                row.how = said.map(|it| it.to_string()).collect();
+            }
+        }
+        rows
+    }
+
+    /// How the visitor's run differs from that of the search; `None` if the list is not about it.
+    pub fn in_force(&self, store: &PageState) -> Option<InForce> {
+        if self.is_about(&store.scenario, store.seed) {
+            return Some(InForce::NoFix);
+        }
+        if let Some(current) = store.playground() {
+            let numbers = self
+                .work()
+                .tried()
+                .into_iter()
+                .map(|tried| Some(tried.number));
+            let number = [None]
+                .into_iter()
+                .chain(numbers)
+                .find(|number| self.playground_with(*number).as_ref() == Some(current))?;
+            return Some(number.map_or(InForce::NoFix, InForce::Fix));
+        }
+        let (plain, seed) = self.subject();
+        let settings = |scenario: &Scenario| {
+            let mut document = without_narration(scenario).ok()?.document;
+            document["title"].take();
+            Some(document)
+        };
+        let current = settings(&store.scenario).filter(|_| seed == store.seed)?;
+        let is_current = |scenario: &Scenario| settings(scenario).as_ref() == Some(&current);
+        if is_current(plain) {
+            return Some(InForce::NoFix);
+        }
+        let mut tried = self.work().tried().into_iter();
+        let applied = tried.find(|tried| {
+            let changed = tried.fix.applied_to(plain);
+            changed.is_ok_and(|changed| is_current(&changed))
+        });
+        applied.map(|tried| InForce::Fix(tried.number))
+    }
+
+    /// Opens the run of the search with the fix of this number, in place of any other fix, or without a fix.
+    ///
+    /// # Errors
+    /// If the fix does not fit the scenario.
+    pub fn try_fix(
+        &self,
+        store: &PageState,
+        number: Option<usize>,
+    ) -> Result<Transition, EditError> {
+        if let Some(open) = store.playground()
+            && let Some(next) = self.playground_with(number)
+        {
+            return Ok(apply_click(store, open, Click::Try(next)));
+        }
+        let (scenario, seed) = self.subject();
+        let edit = match number {
+            Some(number) => story::apply_fix(scenario, seed, self.work().fix(number))?,
+            // If the visitor has been in the run without a fix, this goes back there.
+            None => (store.branches.all().iter())
+                .find(|branch| self.is_about(&branch.scenario, branch.seed))
+                .and_then(|branch| story::go_to_branch(store, branch.id))
+                .unwrap_or_else(|| story::adjust(store, Scenario::clone(scenario))),
+        };
+        Ok(edit.apply(store))
+    }
+
+    /// The playground of the search, with the fix of this number or without any.
+    pub(crate) fn playground_with(&self, number: Option<usize>) -> Option<Playground> {
+        let plain = self.playground.as_ref()?.with_replayable_actions();
+        match number {
+            Some(number) => plain.with_fix(self.work().fix(number)).ok(),
+            None => Some(plain),
+        }
+    }
+}
+
+/// How many words a row has while it is folded, with its button.
+fn words(row: &FixRow) -> usize {
+    let lines = [&row.name, &row.gist].into_iter().chain(row.how.first());
+    // Chinese has no spaces, and about two characters for a word.
+    let wide = |word: &str| word.chars().filter(|it| *it >= '\u{3000}').count();
+    let words = lines.flat_map(|line| line.split(' '));
+    1 + words.map(|word| 1 + wide(word) / 2).sum::<usize>()
+}
+
+#[cfg(test)]
+mod tests {
+    use std::sync::Arc;
+
+    use playground::opening;
+    use replication::fixes::FixSearch;
+    use replication::promise::Promise;
+    use test_support::shipped;
+
+    use super::*;
+    use crate::edit::common;
+    use crate::tests::visitor::Visitor;
+
+    /// A store, and a search in its run that has not begun.
+    fn open(scenario: Arc<Scenario>) -> (PageState, Job) {
+        let search = FixSearch::new(&scenario, scenario.seed, Promise::ReadYourWrites);
+        let mut job = Job::new(&scenario, scenario.seed, search);
+        let store = PageState::open(Arc::clone(&scenario), scenario.seed, "".into());
+        job.playground = store.playground().cloned();
+        (store, job)
+    }
+
+    fn advance(job: &mut Job) -> bool {
+        let result = job.task().map(|task| task.run());
+        result.is_some_and(|result| job.receive(result))
+    }
+
+    /// The same, once each change has been tried in this run.
+    fn tried(scenario: Arc<Scenario>) -> (PageState, Job) {
+        let (store, mut job) = open(scenario);
+        while job.work().tried_here() < job.work().of() {
+            advance(&mut job);
+        }
+        (store, job)
+    }
+
+    #[test]
+    fn in_the_playground_a_fix_has_the_setting_of_postgresql() {
+        let rows = tried(Arc::new(opening())).1.rows();
+        let row = rows.iter().find(|row| row.name == "Read from the leader");
+        assert_eq!(
+            row.unwrap().how,
+            ["In PostgreSQL: target_session_attrs=primary"]
+        );
+    }
+
+    #[test]
+    #[ignore = "slow"]
+    fn while_results_come_in_rows_are_only_added_at_the_end() {
+        let (_, mut job) = open(shipped::one("double-transfer"));
+        let (mut before, mut changes) = (Vec::new(), 0);
+        while advance(&mut job) {
+            let groups = job.groups();
+            let shown = groups.iter().flat_map(|group| &group.rows[..group.shown]);
+            let shown: Vec<_> = shown.map(|row| (row.number, row.gist.clone())).collect();
+            assert!(shown.starts_with(&before), "{before:?}, then {shown:?}");
+            changes += usize::from(shown != before);
+            before = shown;
+        }
+        assert_eq!(changes, 2);
+        let [holding, failing, untested] = job.groups();
+        assert!(holding.rows.iter().all(|it| it.finding == Finding::Holds));
+        assert!(failing.rows.iter().all(|it| it.finding >= Finding::Luck));
+        let advice = job.work().advice();
+        assert!(
+            holding
+                .rows
+                .iter()
+                .map(|row| row.number)
+                .take(advice.len())
+                .eq(advice)
+        );
+        assert_eq!(holding.rows[0].name, "Read from the leader");
+        let all = job.work().tried().len();
+        assert_eq!(
+            holding.rows.len() + failing.rows.len() + untested.rows.len(),
+            all
+        );
+    }
+
+    #[test]
+    fn a_fix_takes_the_place_of_the_one_before() {
+        let (story, job) = tried(shipped::one("double-transfer"));
+        let mut store = story.clone();
+        for number in 0..job.work().of() {
+            store = job.try_fix(&store, Some(number)).unwrap().state;
+            assert_eq!(job.in_force(&store), Some(InForce::Fix(number)));
+            let alone = common::apply_fix(&story, job.work().fix(number))
+                .unwrap()
+                .state;
+            assert_eq!(store.scenario.document, alone.scenario.document);
+        }
+        let back = job.try_fix(&store, None).unwrap().state;
+        assert!(Arc::ptr_eq(&back.scenario, &story.scenario));
+    }
+
+    #[test]
+    fn the_list_is_not_about_another_seed_or_other_settings() {
+        let (store, job) = tried(shipped::one("double-transfer"));
+        let reseeded = story::reseed(&store, 77).apply(&store).state;
+        assert_eq!(job.in_force(&reseeded), None);
+        let slower = store.scenario.with("/network/client_ms", 77.into());
+        let slower = story::adjust(&store, slower.unwrap()).apply(&store).state;
+        assert_eq!(job.in_force(&slower), None);
+    }
+
+    #[test]
+    fn in_the_playground_the_list_knows_which_fix_is_in_force() {
+        let mut visitor = Visitor::new();
+        let (_, job) = tried(Arc::clone(&visitor.store.scenario));
+        for number in (0..job.work().of()).map(Some).chain([None]) {
+            visitor.click(Click::Try(job.playground_with(number).unwrap()));
+            assert_eq!(
+                job.in_force(&visitor.store),
+                Some(number.map_or(InForce::NoFix, InForce::Fix))
+            );
+        }
+    }
+}

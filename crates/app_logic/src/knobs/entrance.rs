@@ -1,0 +1,43 @@
+//! Where writes enter.
+
+use replication::scenario::fields;
+use text::{msg, tr};
+
+use super::parts::{Board, Choice, ChoiceOptions, Knob, KnobChange};
+use crate::scenario_changes::presets::kind_named;
+use crate::scenario_changes::reshape::Reshape;
+
+const ENTRANCES: ChoiceOptions = &[
+    (
+        "single_leader",
+        msg!(context: "option of a setting", "One leader"),
+        msg!("At one replica, the leader. It sends them on to its followers."),
+    ),
+    (
+        "multi_leader",
+        msg!(context: "option of a setting", "Multi-leader"),
+        msg!(
+            "At a leader in each region. It says “done” alone, and tells the other leaders afterwards. So two leaders may change the same key without knowing of each other."
+        ),
+    ),
+    (
+        "leaderless",
+        msg!(context: "option of a setting", "Leaderless"),
+        msg!(
+            "There is no leader. A coordinator sends writes and reads to the copies, and counts their answers."
+        ),
+    ),
+];
+
+pub fn knobs(board: &Board) -> Knob {
+    let change = |(kind, ..): &(&str, _, _)| KnobChange::Reshape(Reshape::Kind(kind_named(kind)));
+    Knob::Choice(Choice {
+        id: "entrance",
+        legend: tr!("Where do writes enter?"),
+        starts_new_run: true,
+        options: ENTRANCES,
+        changes: ENTRANCES.iter().map(change).collect(),
+        chosen: board.chosen(&fields::KIND).to_owned(),
+        ..Choice::default()
+    })
+}

@@ -1,0 +1,493 @@
+//! The address of a run: all that stands after the `#`, so that any static host serves it and nothing is sent anywhere.
+//!
+//! `double-transfer?set=/reads/policy:leader&seed=7&at=broken&view=figure` is the story of that name with one setting
+//! changed, under another seed, where the first promise is broken, as a figure. `docs/addresses.md` lists all parts.
+
+mod captions;
+mod changes;
+mod migration;
+mod normalize;
+mod notation;
+mod packed;
+mod playground;
+mod print;
+mod run;
+mod saved;
+mod selection;
+mod share;
+mod unused;
+
+use std::fmt;
+
+use ::playground::Playground;
+use replication::primitives::time::SimTime;
+use replication::promise::Promise;
+use replication::scenario::limits::INTEGER_MAX;
+pub use text::address::Theme;
+use text::address::{Fragment, PLAYGROUND, SharedParts, decoded, encoded, refusal};
+use text::suggestion::nearest;
+
+use crate::store::{PanelTab, RunPicture};
+pub use changes::Patch;
+pub use normalize::normalize;
+pub(crate) use normalize::repetitions;
+pub(crate) use packed::{pack, unpack};
+pub use print::printed;
+pub(crate) use run::seeded;
+pub use run::{Opened, RunChange, listed_key_moment, of_run, of_whole_run, open, open_story};
+pub use saved::{SavedStory, in_editor, needs_open_saved, open_saved};
+pub use share::{FigureHeight, ShareTexts, shared};
+pub use unused::inactive_parts;
+
+/// The longest address that is read, in bytes: longer than any that the page writes.
+pub const MAX: usize = 1 << 20;
+/// The largest number of changes in an address.
+const CHANGES_MAX: usize = 200;
+
+/// What an address says.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Address {
+    /// Where the story comes from.
+    pub story: StorySource,
+    /// The parameters that set up the playground.
+    pub playground: Vec<(&'static str, serde_json::Value)>,
+    /// What is changed in it, in this order.
+    pub changes: Vec<Patch>,
+    /// The seed, if it is not the story's own.
+    pub seed: Option<u64>,
+    /// What is changed in the run beside this one, if two are compared.
+    pub beside: Option<Vec<Patch>>,
+    /// Where the run stands at first; at its start if nothing is said.
+    pub at: Option<LinkedMoment>,
+    /// How much of the page there is.
+    pub view: ViewMode,
+    /// What shows the run.
+    pub picture: RunPicture,
+    /// The open tab of the panel, if the panel is open.
+    pub panel: Option<PanelTab>,
+    /// The knobs of a figure, as JSON pointers, if they are not the story's own. The playground's also have names.
+    pub knobs: Option<Vec<String>>,
+    /// The cards of live traffic, if its author has chosen them.
+    pub lanes: Option<Vec<Promise>>,
+    /// The chosen card, if the address names one.
+    pub promise: Option<Promise>,
+    /// The modes and the values of menus that a figure offers, with commas between them, if they are not all.
+    pub choices: Option<String>,
+    /// The author's captions for a figure, one on each line.
+    pub captions: Option<String>,
+    /// What paper shows of a figure: a time, and any changes.
+    pub print: Option<String>,
+    /// When a figure begins to play.
+    pub play: Play,
+    /// Light or dark, whatever the visitor's system says.
+    pub theme: Option<Theme>,
+    /// The tag of the page's language, whatever the visitor and the story say.
+    pub language: Option<String>,
+    /// What made the link.
+    pub made: Option<Made>,
+    /// What many runs are compared with, if the link leads to those: see [`survey`](crate::survey).
+    pub often: Option<String>,
+    /// The moves so far in a puzzle: see [`puzzles`](crate::puzzles).
+    pub moves: Option<String>,
+}
+
+/// Where a story comes from.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum StorySource {
+    /// From the site, by the name of its file; without a name it is the opening story.
+    Named(String),
+    /// From a file in the folder of the site.
+    File(String),
+    /// From the address itself: the scenario's text.
+    Text(String),
+}
+
+/// Where a run stands.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum LinkedMoment {
+    /// At this time.
+    Time(SimTime),
+    /// Where the first promise is broken, or at the start if none is.
+    Broken,
+    /// At the story's key moment, which its picture in the gallery shows. If the library names none for this run, that is
+    /// where its own promise is broken, or else its end.
+    Key,
+}
+
+impl LinkedMoment {
+    /// Reads a value of `at` in any spelling that a URL may have, such as `5s`.
+    pub fn typed(text: &str) -> Option<Self> {
+        moment(&normalize::value("at", text.trim())?).ok()
+    }
+}
+
+/// How much of the page there is.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum ViewMode {
+    /// All of it.
+    #[default]
+    Page,
+    /// The run, its player and a few knobs, for somebody else's page.
+    Figure,
+    /// Only the run, and large.
+    Lecture,
+}
+
+/// When a figure begins to play.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Play {
+    /// When somebody presses Play.
+    #[default]
+    Click,
+    /// When it comes into view.
+    Seen,
+}
+
+/// Which version of the simulation made a link, and what it saw.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Made {
+    /// [`replication::run::ENGINE`].
+    pub engine: u32,
+    /// The beginning of the run's fingerprint up to the moment of the link.
+    pub seen: u32,
+}
+
+impl Default for StorySource {
+    fn default() -> Self {
+        StorySource::Named(String::new())
+    }
+}
+
+impl Address {
+    /// Reads what stands after the `#`.
+    ///
+    /// # Errors
+    /// One that names the part of the address, its value and what is allowed.
+    pub fn read(fragment: &str) -> Result<Self, String> {
+        let (address, problems) = Address::read_valid_parts(&Fragment::read(fragment));
+        problems.into_iter().next().map_or(Ok(address), Err)
+    }
+
+    /// Reads all parts that are valid, and returns such an error for each of the others.
+    pub fn read_valid_parts(fragment: &Fragment) -> (Self, Vec<String>) {
+        if fragment.as_str().len() > MAX {
+            return (
+                Address::default(),
+                vec![format!("it is longer than {MAX} characters")],
+            );
+        }
+        let (SharedParts { theme, language }, mut problems) = fragment.shared();
+        let name = decoded(fragment.name()).unwrap_or_else(|why| {
+            problems.push(why);
+            String::new()
+        });
+        let mut address = Address {
+            story: StorySource::Named(name),
+            theme,
+            language,
+            ..Address::default()
+        };
+        for (name, value) in fragment.own_parts() {
+            problems.extend(
+                address
+                    .take(name, value)
+                    .err()
+                    .map(|why| refusal(name, value, &why)),
+            );
+        }
+        problems.extend(repetitions(fragment));
+        if address.picture == RunPicture::AllModes
+            && matches!(&address.story, StorySource::Named(name) if name != PLAYGROUND)
+        {
+            address.picture = RunPicture::Stage;
+            problems.push(refusal(
+                "show",
+                "modes",
+                "only the playground has that table; allowed are stage, diagram",
+            ));
+        }
+        (address, problems)
+    }
+
+    /// The address of a playground.
+    pub fn of_playground(value: &Playground) -> Self {
+        playground::write(value)
+    }
+
+    /// Whether it sets up the playground's value. Otherwise it names a story, or is a diff against the round of 1.0 and 1.1.
+    fn sets_up_playground(&self) -> bool {
+        let is_named = self.story == StorySource::Named(PLAYGROUND.to_owned());
+        let is_diff =
+            (!self.changes.is_empty() || self.made.is_some()) && !self.has_named_selection();
+        !self.playground.is_empty() || is_named && !is_diff
+    }
+
+    /// The playground that it sets up.
+    ///
+    /// # Errors
+    /// If a parameter is rejected.
+    pub fn to_playground(&self) -> Result<Playground, String> {
+        let mut problems = Vec::new();
+        let value = playground::read(self, &mut problems);
+        problems.pop().map_or(Ok(value), Err)
+    }
+
+    /// The address as it is written.
+    pub fn fragment(&self) -> Fragment {
+        Fragment::read(&self.to_string())
+    }
+
+    /// Takes one part of an address.
+    fn take(&mut self, name: &str, value: &str) -> Result<(), String> {
+        let text = || decoded(value);
+        match name {
+            "src" => self.story = StorySource::File(beside_the_page(text()?)?),
+            "story" => self.story = StorySource::Text(packed::unpack(value)?),
+            "set" => add(&mut self.changes, value)?,
+            "beside" => {
+                let mut beside = self.beside.clone().unwrap_or_default();
+                if !value.is_empty() {
+                    add(&mut beside, value)?;
+                }
+                self.beside = Some(beside);
+            }
+            "seed" => {
+                let seed = value.parse().ok().filter(|seed| *seed <= INTEGER_MAX);
+                let allowed = || format!("a whole number from 0 to {INTEGER_MAX} is allowed");
+                self.seed = Some(seed.ok_or_else(allowed)?);
+            }
+            "at" => self.at = Some(moment(value)?),
+            "view" => self.view = one_of(value, &VIEWS)?,
+            "show" => self.picture = one_of(value, &PICTURES)?,
+            "panel" => self.panel = Some(one_of(value, &TABS)?),
+            "play" => self.play = one_of(value, &PLAYS)?,
+            "knobs" => {
+                let pointers = text()?;
+                let pointers = pointers.split(',').filter(|pointer| !pointer.is_empty());
+                self.knobs = Some(pointers.map(str::to_owned).collect());
+            }
+            "lanes" => self.lanes = Some(selection::read_lanes(&text()?)?),
+            "promise" => self.promise = Some(one_of(value, &selection::LANES)?),
+            "choices" => self.choices = Some(text()?),
+            "captions" => self.captions = Some(text()?),
+            "print" => self.print = Some(text()?),
+            "made" => self.made = made(value),
+            // The element passes these on only if it can't use them.
+            "width" | "height" => return Err("only the element has a size, and there a number of pixels or a CSS size is allowed, as 560, 80vh or auto".to_owned()),
+            "often" => self.often = Some(value.to_owned()),
+            "moves" => self.moves = Some(value.to_owned()),
+            _ => {
+                let is_playground = self.story == StorySource::Named(PLAYGROUND.to_owned());
+                match playground::PARTS.into_iter().find(|part| *part == name) {
+  Some(_) if self.playground.len() == CHANGES_MAX => return Err(format!("at most {CHANGES_MAX} changes are allowed")),
+  Some(known) if is_playground => self.playground.push((known, notation::read(&text()?)?)),
+  Some(_) => return Err("only the playground has this parameter. For a story, use set, as set=/protocol/nodes:5".to_owned()),
+  None => return Err(unknown_parameter(name, is_playground)),
+ }
+            }
+        }
+        Ok(())
+    }
+}
+
+fn unknown_parameter(name: &str, is_playground: bool) -> String {
+    let own: &[&str] = if is_playground {
+        &playground::PARTS
+    } else {
+        &[]
+    };
+    let all = [own, &PARTS].concat();
+    match nearest(&text::phrase::cut(name, 40), &all) {
+        Some(meant) => format!("there is no such parameter; the nearest is {meant}"),
+        None => format!("there is no such parameter; allowed are {}", all.join(", ")),
+    }
+}
+
+const PARTS: [&str; 21] = [
+    "src", "story", "set", "seed", "beside", "at", "view", "show", "panel", "knobs", "play",
+    "theme", "lang", "made", "often", "moves", "choices", "captions", "print", "lanes", "promise",
+];
+const VIEWS: [(&str, ViewMode); 3] = [
+    ("page", ViewMode::Page),
+    ("figure", ViewMode::Figure),
+    ("lecture", ViewMode::Lecture),
+];
+const PICTURES: [(&str, RunPicture); 3] = [
+    ("stage", RunPicture::Stage),
+    ("diagram", RunPicture::Diagram),
+    ("modes", RunPicture::AllModes),
+];
+const MOMENTS: [(&str, LinkedMoment); 2] =
+    [("broken", LinkedMoment::Broken), ("key", LinkedMoment::Key)];
+const TABS: [(&str, PanelTab); 4] = [
+    ("settings", PanelTab::Settings),
+    ("why", PanelTab::Why),
+    ("fixes", PanelTab::Fixes),
+    ("often", PanelTab::Often),
+];
+const PLAYS: [(&str, Play); 2] = [("click", Play::Click), ("seen", Play::Seen)];
+
+fn one_of<T: Copy>(value: &str, all: &[(&str, T)]) -> Result<T, String> {
+    let found = all.iter().find(|(name, _)| *name == value);
+    let names = || all.iter().map(|(name, _)| *name).collect::<Vec<_>>();
+    let found = found.ok_or_else(|| format!("allowed are {}", names().join(", ")))?;
+    Ok(found.1)
+}
+
+fn name_of<T: PartialEq>(value: &T, all: &[(&'static str, T)]) -> &'static str {
+    let found = all.iter().find(|(_, each)| each == value);
+    found.map_or("", |(name, _)| name)
+}
+
+/// Adds a change, as `/reads/policy:leader`.
+fn add(changes: &mut Vec<Patch>, value: &str) -> Result<(), String> {
+    if changes.len() == CHANGES_MAX {
+        return Err(format!("at most {CHANGES_MAX} changes are allowed"));
+    }
+    let (pointer, value) = (value.split_once(':'))
+        .ok_or("a place, a colon and a value are allowed, as /reads/policy:leader")?;
+    changes.push((decoded(pointer)?, notation::read(&decoded(value)?)?));
+    Ok(())
+}
+
+/// A time in milliseconds, or the name of a moment.
+fn moment(value: &str) -> Result<LinkedMoment, String> {
+    if let Ok(named) = one_of(value, &MOMENTS) {
+        return Ok(named);
+    }
+    let (whole, part) = value.split_once('.').unwrap_or((value, ""));
+    let is_short = whole.len() <= 10 && part.len() <= 3;
+    let digits = format!("{whole}{part:0<3}");
+    let is_number = !whole.is_empty() && digits.bytes().all(|digit| digit.is_ascii_digit());
+    let us = digits.parse().ok().filter(|_| is_short && is_number);
+    let us = us.ok_or("a time in milliseconds is allowed, or the word broken or key")?;
+    Ok(LinkedMoment::Time(SimTime(us)))
+}
+
+/// A file that the page may open: one beside it, and nothing of another host.
+fn beside_the_page(path: String) -> Result<String, String> {
+    let is_elsewhere = path.starts_with('/') || path.contains([':', '\\']) || path.is_empty();
+    let goes_up = path.split('/').any(|folder| folder == "..");
+    if is_elsewhere || goes_up {
+        Err("a file in the folder of this site is allowed, as my-story.json".to_owned())
+    } else {
+        Ok(path)
+    }
+}
+
+/// What can't be read says nothing, which is no reason to refuse a link.
+fn made(value: &str) -> Option<Made> {
+    let (engine, seen) = value.split_once('.')?;
+    Some(Made {
+        engine: engine.parse().ok()?,
+        seen: u32::from_str_radix(seen, 16).ok()?,
+    })
+}
+
+impl fmt::Display for Made {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}.{:08x}", self.engine, self.seen)
+    }
+}
+
+impl fmt::Display for Address {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let mut parts: Vec<(&str, String)> = Vec::new();
+        match &self.story {
+            StorySource::Named(name) => f.write_str(&encoded(name))?,
+            StorySource::File(path) => parts.push(("src", encoded(path))),
+            StorySource::Text(text) => parts.push(("story", packed::pack(text))),
+        }
+        parts.extend(
+            self.playground
+                .iter()
+                .map(|(name, value)| (*name, encoded(&notation::write(value)))),
+        );
+        parts.extend(
+            self.changes
+                .iter()
+                .map(|change| ("set", written_change(change))),
+        );
+        if let Some(seed) = self.seed {
+            parts.push(("seed", seed.to_string()));
+        }
+        match self.beside.as_deref() {
+            Some([]) => parts.push(("beside", String::new())),
+            changes => {
+                let changes = changes.into_iter().flatten();
+                parts.extend(changes.map(|change| ("beside", written_change(change))));
+            }
+        }
+        match self.at {
+            Some(LinkedMoment::Time(at)) => parts.push(("at", in_ms(at))),
+            Some(named) => parts.push(("at", name_of(&named, &MOMENTS).to_owned())),
+            None => {}
+        }
+        if self.view != ViewMode::default() {
+            parts.push(("view", name_of(&self.view, &VIEWS).to_owned()));
+        }
+        if self.picture != RunPicture::default() {
+            parts.push(("show", name_of(&self.picture, &PICTURES).to_owned()));
+        }
+        if let Some(tab) = &self.panel {
+            parts.push(("panel", name_of(tab, &TABS).to_owned()));
+        }
+        if let Some(knobs) = &self.knobs {
+            parts.push(("knobs", encoded(&knobs.join(","))));
+        }
+        if let Some(lanes) = &self.lanes {
+            parts.push(("lanes", selection::write_lanes(lanes)));
+        }
+        if let Some(promise) = &self.promise {
+            parts.push(("promise", name_of(promise, &selection::LANES).to_owned()));
+        }
+        if self.play != Play::default() {
+            parts.push(("play", name_of(&self.play, &PLAYS).to_owned()));
+        }
+        if let Some(theme) = &self.theme {
+            parts.push(("theme", theme.name().to_owned()));
+        }
+        if let Some(tag) = &self.language {
+            parts.push(("lang", tag.clone()));
+        }
+        if let Some(made) = self.made {
+            parts.push(("made", made.to_string()));
+        }
+        if let Some(often) = &self.often {
+            parts.push(("often", often.clone()));
+        }
+        if let Some(choices) = &self.choices {
+            parts.push(("choices", encoded(choices)));
+        }
+        if let Some(print) = &self.print {
+            parts.push(("print", encoded(print)));
+        }
+        if let Some(captions) = &self.captions {
+            parts.push(("captions", encoded(captions)));
+        }
+        if let Some(moves) = &self.moves {
+            parts.push(("moves", moves.clone()));
+        }
+        for (place, (name, value)) in parts.iter().enumerate() {
+            let mark = if place == 0 { '?' } else { '&' };
+            write!(f, "{mark}{name}={value}")?;
+        }
+        Ok(())
+    }
+}
+
+fn written_change((pointer, value): &Patch) -> String {
+    let pointer = encoded(pointer).replace(':', "%3A");
+    format!("{pointer}:{}", encoded(&notation::write(value)))
+}
+
+fn in_ms(at: SimTime) -> String {
+    let (ms, us) = (at.0 / 1000, at.0 % 1000);
+    match us {
+        0 => ms.to_string(),
+        us => format!("{ms}.{us:03}").trim_end_matches('0').to_owned(),
+    }
+}
+
+#[cfg(test)]
+mod tests;

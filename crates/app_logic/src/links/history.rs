@@ -1,0 +1,82 @@
+//! A link that opens the checker with a history: `history?v=1&text=…&primary=1`.
+
+use text::address::{Fragment, HISTORY_EXAMPLE, Page, refusal};
+
+use super::address::{pack, unpack};
+use crate::history_report::{EXAMPLE_NAMES, example};
+
+/// The parts of such a link.
+pub(super) const PARTS: [&str; 3] = ["v", "text", "primary"];
+/// The version that is written, and the newest that is read.
+const VERSION: &str = "1";
+
+/// What the checker judges.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct LinkedHistory {
+    /// The history.
+    pub text: String,
+    /// Whether the store has one primary.
+    pub has_one_primary: bool,
+}
+
+impl LinkedHistory {
+    /// Its link. A history of the library is named, and any other is packed.
+    pub fn fragment(&self) -> Fragment {
+        let mut names = EXAMPLE_NAMES.iter();
+        let fragment = match names.find(|name| example(name) == Ok(&self.text)) {
+            Some(name) => Fragment::read(&format!("{HISTORY_EXAMPLE}{name}")),
+            None if self.text.trim().is_empty() => Fragment::read(Page::History.name()),
+            None => Fragment::read(Page::History.name())
+                .with("v", VERSION)
+                .with("text", &pack(&self.text)),
+        };
+        fragment.with("primary", if self.has_one_primary { "1" } else { "" })
+    }
+
+    /// The history of a link, if it has one.
+    ///
+    /// # Errors
+    /// One that names the part, its value and what is allowed.
+    pub fn read(fragment: &Fragment) -> Result<Option<Self>, String> {
+        if let Some(version) = fragment.part("v").filter(|version| *version != VERSION) {
+            return Err(refusal("v", version, "this site has only version 1"));
+        }
+        let has_one_primary = match fragment.part("primary") {
+            None | Some("0") => false,
+            Some("1") => true,
+            Some(other) => return Err(refusal("primary", other, "allowed are 0 and 1")),
+        };
+        let text = match (fragment.history_example(), fragment.part("text")) {
+            (_, Some(packed)) => unpack(packed).map_err(|why| refusal("text", packed, &why))?,
+            (Some(name), None) => example(name)?.to_owned(),
+            (None, None) => return Ok(None),
+        };
+        Ok(Some(LinkedHistory {
+            text,
+            has_one_primary,
+        }))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_link_of_the_first_version_opens() {
+        let link = Fragment::read(include_str!("history-v1.txt").trim());
+        let expected = LinkedHistory {
+            text: "P1: W(x)a R(x)b".to_owned(),
+            has_one_primary: true,
+        };
+        assert_eq!(LinkedHistory::read(&link), Ok(Some(expected)));
+    }
+
+    #[test]
+    fn a_bad_part_is_named() {
+        for part in ["v=2", "text=x", "primary=yes"] {
+            let why = LinkedHistory::read(&Fragment::read(&format!("history?{part}"))).unwrap_err();
+            assert!(why.starts_with(part), "{why}");
+        }
+    }
+}

@@ -1,0 +1,238 @@
+//! What the buttons on the stage do. Each gives one entry for the script, and asks the visitor nothing.
+
+use replication::primitives::ids::{ClientId, KeyId, Value};
+use replication::run::Run;
+use replication::scenario::{ClientOperation, Does, Scenario, ShownAs};
+use replication::trace::{Action, Kind};
+use run_index::{DisplayOptions, Values};
+use scene::stage::Press;
+use serde_json::{Value as Json, json};
+use text::language::in_english;
+use text::msg;
+
+use crate::scenario_changes::requests;
+
+/// Texts to write, before they get numbers.
+const WORDS: [&str; 8] = [
+    msg!(context: "story", "Hello"),
+    msg!(context: "story", "Yes"),
+    msg!(context: "story", "No"),
+    msg!(context: "story", "Maybe"),
+    msg!(context: "story", "Soon"),
+    msg!(context: "story", "Later"),
+    msg!(context: "story", "Thanks"),
+    msg!(context: "story", "Bye"),
+];
+
+/// The script entry for a button, at the run's cursor.
+pub fn entry(run: &dyn Run, press: Press) -> Json {
+    in_english(|| with_written_names(run, press))
+}
+
+fn with_written_names(run: &dyn Run, press: Press) -> Json {
+    let names = &run.scenario().names;
+    let (verb, node, other) = match press {
+        Press::Write(client) => return write(run, client),
+        Press::Read(client) => {
+            let keys = usual_keys(run.scenario(), client, false).into_iter();
+            let keys: Vec<String> = keys.map(|key| names.key(key).to_owned()).collect();
+            return requests::read(names.client(client), &keys, "", "");
+        }
+        Press::Crash(node) => ("crash", node, None),
+        Press::Restart(node) => ("restart", node, None),
+        Press::Cut(node, other) => ("cut", node, other),
+        Press::Heal(node, other) => ("heal", node, other),
+    };
+    let mut entry = json!({ verb: names.node(node) });
+    if let Some(other) = other {
+        entry["from"] = names.node(other).into();
+    }
+    entry
+}
+
+/// The keys of a client's first write or first read. If it has none of that kind, the keys of its other operations.
+fn usual_keys(scenario: &Scenario, client: ClientId, writes: bool) -> Vec<KeyId> {
+    let mut keys = match &scenario.clients[usize::from(client.0)].does {
+        Does::Random { keys, .. } => keys.to_vec(),
+        Does::Steps(steps) => {
+            let mut operations = steps.iter().map(|step| step.act.deed);
+            let alike = operations
+                .clone()
+                .find(|it| matches!(it, ClientOperation::Write(..)) == writes);
+            match alike.or(operations.next()) {
+                Some(ClientOperation::Write(key, _)) => vec![key],
+                Some(ClientOperation::Read(keys)) => keys.iter().collect(),
+                None => Vec::new(),
+            }
+        }
+    };
+    if keys.is_empty() {
+        keys.push(KeyId(0));
+    }
+    keys
+}
+
+/// A write whose value is on no copy and on no wire, so that it can be told from all others.
+fn write(run: &dyn Run, client: ClientId) -> Json {
+    let scenario = run.scenario();
+    let names = &scenario.names;
+    let key = usual_keys(scenario, client, true)[0];
+    let place = usize::from(key.0);
+    let mut known: Vec<Value> = Vec::new();
+    for node in run.nodes() {
+        known.extend(node.held.get(place).map(|held| held.value));
+        known.extend(node.siblings.iter().map(|(_, held)| held.value));
+    }
+    let recent = run.records()[..run.happened()]
+        .iter()
+        .rev()
+        .take(RECORDS_BACK_MAX);
+    for record in recent {
+        if let Kind::Invoked {
+            action: Action::Write {
+                key: of, change, ..
+            },
+            ..
+        } = record.kind
+            && of == key
+        {
+            known.push(change.applied_to(Value::Absent));
+        }
+    }
+    let way = requests::ways(scenario, key, false)[0];
+    let shown_as = scenario.shown_as.get(place).copied().unwrap_or_default();
+    let is_money = shown_as == ShownAs::Money;
+    let is_text = match known.iter().find(|value| **value != Value::Absent) {
+        Some(value) => matches!(value, Value::Text(_)),
+        None => !is_money && shown_as != ShownAs::Counter && !names.texts.is_empty(),
+    };
+    let (verb, value): (&str, Json) = if way.name == "insert" {
+        let nodes = run.nodes();
+        let held = nodes.iter().filter_map(|node| node.held.get(place));
+        let items = held.flat_map(|held| held.value.items().iter());
+        let items: Vec<usize> = items.map(|item| usize::from(item.0)).collect();
+        // The number of items is limited, so only the story's own are used. If all are there, one is taken out.
+        match (0..names.items.len()).find(|item| !items.contains(item)) {
+            Some(item) => ("insert", names.items[item].as_str().into()),
+            None if names.items.is_empty() => ("insert", WORDS[0].into()),
+            None => ("remove", names.items[0].as_str().into()),
+        }
+    } else if DisplayOptions::of(scenario).values == Values::Posts {
+        // The next number belongs to the person's next step, so this posts the newest one again.
+        let numbers = known.iter().filter_map(|value| {
+            if let Value::Number(number) = value {
+                Some(*number)
+            } else {
+                None
+            }
+        });
+        ("write", numbers.max().unwrap_or(1).into())
+    } else if way.name == "add" || (shown_as == ShownAs::Counter && !is_text) {
+        ("add", if is_money { 5 } else { 1 }.into())
+    } else {
+        let known: Vec<String> = known.iter().map(|value| names.value(*value)).collect();
+        let candidate = |i: usize| match (is_text, i / WORDS.len()) {
+            (true, 0) => Json::from(WORDS[i]),
+            (true, round) => format!("{} {round}", WORDS[i % WORDS.len()]).into(),
+            (false, _) if is_money => (25 + 10 * i).into(),
+            (false, _) => (1 + i).into(),
+        };
+        let is_fresh = |value: &Json| {
+            let text = value
+                .as_str()
+                .map_or_else(|| value.to_string(), str::to_owned);
+            !known.contains(&text)
+        };
+        let fresh = (0..=known.len()).map(candidate).find(is_fresh);
+        ("write", fresh.unwrap_or_default())
+    };
+    json!({ "client": names.client(client), verb: { names.key(key): value } })
+}
+
+/// How many records are searched for values that may still be on their way.
+const RECORDS_BACK_MAX: usize = 2000;
+
+#[cfg(test)]
+mod tests {
+    use std::sync::Arc;
+
+    use replication::primitives::ids::Place;
+    use replication::primitives::time::SimTime;
+    use replication::run;
+    use scene::SceneIndex;
+    use test_support::shipped;
+
+    use super::*;
+
+    const AT: SimTime = SimTime(400_000);
+
+    fn presses(run: &dyn Run) -> Vec<Press> {
+        let mut index = SceneIndex::new();
+        index.update(run);
+        let buttons = scene::stage(run, &index, 1440.0, 590.0, None).buttons();
+        buttons.iter().map(|button| button.press).collect()
+    }
+
+    /// The run just after a press.
+    fn pressed(run: &dyn Run, press: Press) -> Box<dyn Run> {
+        let at = run.now().after_us(1);
+        let changed = run.scenario().with_intervention(at, entry(run, press));
+        let changed =
+            changed.unwrap_or_else(|why| panic!("{}: {press:?}: {why:?}", run.scenario().title));
+        let mut run = run.fork(Arc::new(changed));
+        run.seek(at);
+        run
+    }
+
+    #[test]
+    fn every_button_of_every_story_is_accepted_and_a_cut_cuts_its_wire() {
+        let mut cuts = 0;
+        for (file, scenario) in shipped::all() {
+            let mut run = run::open(scenario.clone(), scenario.seed);
+            run.seek(AT);
+            for press in presses(run.as_ref()) {
+                let after = pressed(run.as_ref(), press);
+                if let Press::Cut(node, other) = press {
+                    let heal = Press::Heal(node, other);
+                    assert!(presses(after.as_ref()).contains(&heal), "{file}: {press:?}");
+                    let healed = pressed(after.as_ref(), heal).links();
+                    let to = other.or(scenario.structure.proxy()).map(Place::Node);
+                    let is_cut = |link: &run::LinkView| {
+                        link.cut && link.from == Place::Node(node) && Some(link.to) == to
+                    };
+                    assert!(!healed.iter().any(is_cut), "{file}: {heal:?}");
+                    cuts += 1;
+                }
+            }
+        }
+        assert!(cuts > 100, "only {cuts}");
+    }
+
+    #[test]
+    fn each_click_writes_another_round_amount() {
+        let scenario = shipped::one("double-transfer");
+        let mut run = run::open(scenario.clone(), scenario.seed);
+        run.seek(AT);
+        let press = Press::Write(ClientId(0));
+        assert_eq!(
+            entry(run.as_ref(), press)["write"],
+            json!({ "balance": 25 })
+        );
+        let run = pressed(run.as_ref(), press);
+        assert_eq!(
+            entry(run.as_ref(), press)["write"],
+            json!({ "balance": 35 })
+        );
+    }
+
+    #[test]
+    fn a_person_reads_the_keys_that_they_usually_read() {
+        let scenario = shipped::one("answer-before-question");
+        let run = run::open(scenario.clone(), scenario.seed);
+        let read = entry(run.as_ref(), Press::Read(ClientId(2)));
+        assert_eq!(
+            read,
+            json!({ "client": "Carol", "read": ["question", "answer"] })
+        );
+    }
+}

@@ -1,0 +1,303 @@
+//! Work that takes many runs and goes on step by step: a search for changes that keep a promise, or an attempt at an
+//! exercise. The core decides what to run next, and what the results mean.
+
+use playground::Playground;
+use std::mem;
+use std::rc::Rc;
+use std::sync::Arc;
+
+use replication::fixes::{Attempt, Finding, FixSearch, SEEDS, Sample, Task, TaskResult, Trial};
+use replication::primitives::time::SimTime;
+use replication::run::{self, Run};
+use replication::scenario::Scenario;
+use text::language::sentences;
+use text::{tr, trn};
+
+/// The number of steps in which this module makes a run.
+const STEPS: u64 = 512;
+
+/// Work that needs the results of runs.
+pub trait Work {
+    /// What to run next; `None` at the end.
+    fn next_task(&mut self) -> Option<Task>;
+    /// Takes the result of the last task.
+    fn take(&mut self, result: TaskResult);
+}
+
+impl Work for FixSearch {
+    fn next_task(&mut self) -> Option<Task> {
+        FixSearch::next_task(self)
+    }
+
+    fn take(&mut self, result: TaskResult) {
+        FixSearch::take(self, result);
+    }
+}
+
+impl Work for Attempt {
+    fn next_task(&mut self) -> Option<Task> {
+        Attempt::next_task(self)
+    }
+
+    fn take(&mut self, result: TaskResult) {
+        Attempt::take(self, result);
+    }
+}
+
+/// One piece of work. A worker makes its runs, or [`Job::go_on`] makes them here, for a short time on each call.
+pub struct Job<W = FixSearch> {
+    scenario: Arc<Scenario>,
+    seed: u64,
+    /// The value from which the playground has made the scenario.
+    pub playground: Option<Rc<Playground>>,
+    work: W,
+    /// The runs that are being made; `None` once there is nothing left to run.
+    task: Option<Task>,
+    progress: WorkProgress,
+    /// Whether a worker has given any result yet.
+    has_begun: bool,
+    /// The current run, if it is made here.
+    run: Option<Box<dyn Run>>,
+    /// The results so far of the task, if it is made here.
+    sample: Sample,
+}
+
+/// The state of the work.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum WorkProgress {
+    /// It is in progress.
+    Going,
+    /// It is complete.
+    Done,
+    /// It failed.
+    Failed,
+}
+
+impl<W: Work> Job<W> {
+    /// Starts the work for a scenario and a seed.
+    pub fn new(scenario: &Arc<Scenario>, seed: u64, mut work: W) -> Self {
+        Job {
+            scenario: Arc::clone(scenario),
+            seed,
+            playground: None,
+            task: work.next_task(),
+            work,
+            progress: WorkProgress::Going,
+            has_begun: false,
+            run: None,
+            sample: Sample::default(),
+        }
+    }
+
+    /// Whether the work is about this scenario and this seed.
+    pub fn is_about(&self, scenario: &Arc<Scenario>, seed: u64) -> bool {
+        self.seed == seed && self.scenario.document == scenario.document
+    }
+
+    /// The scenario and the seed that the work is about.
+    pub fn subject(&self) -> (&Arc<Scenario>, u64) {
+        (&self.scenario, self.seed)
+    }
+
+    /// The state of the work.
+    pub fn progress(&self) -> WorkProgress {
+        self.progress
+    }
+
+    /// Whether a worker has given any result yet.
+    pub fn has_begun(&self) -> bool {
+        self.has_begun
+    }
+
+    /// The work itself, with all results so far.
+    pub fn work(&self) -> &W {
+        &self.work
+    }
+
+    /// The next task; `None` if the work has ended.
+    pub fn task(&self) -> Option<&Task> {
+        let task = self.task.as_ref();
+        task.filter(|_| self.progress == WorkProgress::Going)
+    }
+
+    /// Ends the work, unless it has ended already. The results stay.
+    pub fn end(&mut self, progress: WorkProgress) {
+        if self.progress == WorkProgress::Going {
+            self.progress = progress;
+        }
+    }
+
+    /// Takes a worker's result for the task. Returns `false` if it is something else.
+    pub fn receive(&mut self, result: TaskResult) -> bool {
+        let is_trial = matches!(result, TaskResult::Trial(_));
+        let fits = self
+            .task()
+            .is_some_and(|task| is_trial == (task.seeds == 0));
+        if fits {
+            self.has_begun = true;
+            self.take(result);
+        }
+        fits
+    }
+
+    /// Makes runs of the task for `for_ms`. Returns whether there is a new result. `now_ms` is the clock.
+    pub fn go_on(&mut self, for_ms: f64, now_ms: &dyn Fn() -> f64) -> bool {
+        let until_ms = now_ms() + for_ms;
+        let mut news = false;
+        while let Some(task) = self.task()
+            && now_ms() < until_ms
+        {
+            let (scenario, seeds) = (Arc::clone(&task.scenario), task.seeds);
+            let step_us = scenario.limits.time.0 / STEPS + 1;
+            let seed = task.seed + self.sample.len() as u64;
+            let run = self.run.take();
+            let mut run = run.unwrap_or_else(|| run::open(scenario, seed));
+            if run.ended().is_none() {
+                run.seek(run.now().after_us(step_us));
+                self.run = Some(run);
+                continue;
+            }
+            run.seek(SimTime(u64::MAX));
+            if seeds == 0 {
+                self.take(TaskResult::Trial(Trial::of_run(run.as_ref())));
+                news = true;
+                continue;
+            }
+            self.sample.add(run.as_ref());
+            if self.sample.len() == seeds as usize {
+                let sample = mem::take(&mut self.sample);
+                self.take(TaskResult::Sample(sample));
+                news = true;
+            }
+        }
+        news
+    }
+
+    fn take(&mut self, result: TaskResult) {
+        // A worker may finish a task that was begun here.
+        (self.run, self.sample) = (None, Sample::default());
+        self.work.take(result);
+        self.task = self.work.next_task();
+        if self.task.is_none() {
+            self.end(WorkProgress::Done);
+        }
+    }
+}
+
+impl Job {
+    /// How many steps are done, and how many there are. Each change has two: first this run, then runs under other
+    /// seeds and timings.
+    pub fn steps(&self) -> (usize, usize) {
+        let search = &self.work;
+        (search.tried_here() + search.settled(), 2 * search.of())
+    }
+
+    /// The progress in words.
+    pub fn status(&self) -> String {
+        let search = &self.work;
+        let (here, settled, of) = (search.tried_here(), search.settled(), search.of());
+        let before = search.before_seeds();
+        let so_far = match here == of {
+            false => tr!("{here} of {of} tried in this run"),
+            true if settled < of => {
+                tr!("Trying each change in many runs: {settled} of {of}")
+            }
+            true => tr!("Trying two changes at once").to_owned(),
+        };
+        match self.progress {
+            _ if of == 0 => tr!("Theory offers no other setting for this promise here.").to_owned(),
+            WorkProgress::Going => so_far,
+            WorkProgress::Failed => tr!("The search failed because of a bug: {so_far}."),
+            WorkProgress::Done if (before.tried as usize) < SEEDS => trn!(
+                before.tried,
+                "This run is large, so only {runs} other runs were tried. That is too few to rule out luck.",
+                "This run is large, so only {runs} other runs were tried. That is too few to rule out luck.",
+                runs = before.tried
+            ),
+            WorkProgress::Done => {
+                let tried = search.tried().into_iter();
+                let holding = tried.filter(|tried| tried.finding <= Finding::HoldsBut);
+                let (singles, pairs): (Vec<_>, Vec<_>) =
+                    holding.partition(|tried| tried.number < of);
+                let singles = match singles.len() {
+                    0 => tr!(context: "changes", "None of {of} kept the promise every time"),
+                    some => {
+                        trn!(context: "changes", some, "{some} of {of} kept the promise every time", "{some} of {of} kept the promise every time")
+                    }
+                };
+                let kept = match pairs.len() {
+                    0 => tr!("{singles}."),
+                    1 => tr!(
+                        "{changes_kept_it}, and so did one pair of changes.",
+                        changes_kept_it = singles
+                    ),
+                    _ => tr!(
+                        "{changes_kept_it}, and so did two pairs of changes.",
+                        changes_kept_it = singles
+                    ),
+                };
+                sentences(&[
+                    tr!(
+                        "Each change was tried in this run, in 1,000 others, with more reads and writes, and with other timings."
+                    ),
+                    &kept,
+                    &tr!(
+                        "Without a change, it is broken in {runs}.",
+                        runs = before.share(before.broken)
+                    ),
+                ])
+            }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::cell::Cell;
+
+    use replication::fixes;
+    use replication::promise::Promise;
+    use test_support::shipped;
+
+    use super::*;
+
+    fn job() -> Job {
+        let scenario = shipped::one("double-transfer");
+        let search = FixSearch::new(&scenario, scenario.seed, Promise::ReadYourWrites);
+        Job::new(&scenario, scenario.seed, search)
+    }
+
+    #[test]
+    fn who_makes_the_runs_does_not_matter() {
+        let (mut here, mut away) = (job(), job());
+        let now_ms = Cell::new(0.0);
+        let clock = || now_ms.replace(now_ms.get() + 1.0);
+        let mut pieces = 1;
+        while !here.go_on(10.0, &clock) {
+            pieces += 1;
+        }
+        assert!(pieces > 5, "{pieces}");
+        let task = away.task().expect("a search begins with a run");
+        let result = TaskResult::Trial(fixes::trial(&task.scenario, task.seed));
+        assert!(away.receive(result));
+        assert!(here.work().before().is_some());
+        assert_eq!(here.work().before(), away.work().before());
+    }
+
+    #[test]
+    fn what_is_no_answer_is_not_taken_for_one() {
+        let mut job = job();
+        assert!(!job.receive(TaskResult::Sample(Sample::default())));
+        assert!(job.task().is_some());
+    }
+
+    #[test]
+    fn a_search_that_has_failed_has_nothing_left_to_run() {
+        let mut job = job();
+        job.end(WorkProgress::Failed);
+        job.end(WorkProgress::Done);
+        assert_eq!(job.progress(), WorkProgress::Failed);
+        assert!(job.status().contains("because of a bug: 0 of "));
+        assert!(job.task().is_none() && !job.go_on(10.0, &|| 0.0));
+    }
+}

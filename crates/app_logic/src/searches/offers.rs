@@ -1,0 +1,157 @@
+//! What a run can be compared with: its other branches, and itself with one change.
+
+use replication::fixes::{self, Fix, SiblingPile, Trial};
+use replication::promise::Promise;
+use replication::run::Run;
+use replication::scenario::Scenario;
+use text::tr;
+
+use crate::store::PageState;
+
+/// A group of runs to compare with.
+#[derive(PartialEq)]
+pub struct Offer {
+    /// The name of the group.
+    pub name: String,
+    /// The runs.
+    pub rivals: Vec<CompareOffer>,
+}
+
+/// A run to compare with.
+#[derive(PartialEq)]
+pub enum CompareOffer {
+    /// A branch, and its name.
+    Branch(u32, String),
+    /// The same run with one change.
+    Change(Fix),
+}
+
+impl CompareOffer {
+    /// Its name.
+    pub fn name(&self) -> &str {
+        match self {
+            CompareOffer::Branch(_, name) => name,
+            CompareOffer::Change(fix) => &fix.name,
+        }
+    }
+}
+
+/// Everything that the current run can be compared with.
+pub fn offers(store: &PageState, run: &dyn Run) -> Vec<Offer> {
+    let branches = store
+        .branches
+        .all()
+        .iter()
+        .filter(|it| it.id != store.branches.current().id);
+    let mut offers = vec![Offer {
+        name: tr!("Runs of this story").to_owned(),
+        rivals: branches
+            .map(|branch| CompareOffer::Branch(branch.id, branch.name.clone()))
+            .collect(),
+    }];
+    let mut known: Vec<Scenario> = Vec::new();
+    let mut add = |name: String, changes: Vec<Fix>| {
+        let mut rivals = Vec::new();
+        for fix in changes {
+            // A change that theory proposes may already be in force.
+            let Ok(changed) = fix.applied_to(&store.scenario) else {
+                continue;
+            };
+            if known.iter().all(|other| fixes::differs(other, &changed)) {
+                known.push(changed);
+                rivals.push(CompareOffer::Change(fix));
+            }
+        }
+        offers.push(Offer { name, rivals });
+    };
+    for group in fixes::variants(&store.scenario) {
+        add(group.name, group.fixes);
+    }
+    for promise in broken(run) {
+        let changes = fixes::candidates(&store.scenario, promise);
+        add(
+            tr!(
+                "What theory offers for “{promise}”",
+                promise = tr(promise.title())
+            ),
+            changes,
+        );
+    }
+    let pile = SiblingPile::fix_for(&store.scenario, &Trial::of_run(run));
+    add(tr!("If siblings pile up").to_owned(), Vec::from_iter(pile));
+    offers.retain(|offer| !offer.rivals.is_empty());
+    offers
+}
+
+/// The promises that the run breaks, as far as it is known.
+fn broken(run: &dyn Run) -> Vec<Promise> {
+    let is_broken = |promise: &Promise| {
+        let mut violations = run.violations().iter();
+        violations.any(|violation| violation.promise == *promise)
+    };
+    Promise::all().filter(is_broken).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use std::sync::Arc;
+
+    use replication::primitives::time::SimTime;
+    use replication::run;
+    use test_support::shipped;
+
+    use super::*;
+    use crate::edit::story;
+
+    fn opened(name: &str) -> (PageState, Box<dyn Run>) {
+        let scenario = shipped::one(name);
+        let mut run = run::open(scenario.clone(), scenario.seed);
+        run.seek(SimTime(u64::MAX));
+        let seed = scenario.seed;
+        (PageState::open(scenario, seed, "".into()), run)
+    }
+
+    #[test]
+    fn no_two_changes_that_are_offered_make_the_same_run() {
+        let (store, run) = opened("double-transfer");
+        let offers = offers(&store, run.as_ref());
+        let rivals = offers.iter().flat_map(|offer| &offer.rivals);
+        let changes: Vec<Arc<Scenario>> = rivals
+            .filter_map(|rival| match rival {
+                CompareOffer::Change(fix) => {
+                    Some(story::second_run_with_fix(&store, fix).unwrap().scenario)
+                }
+                CompareOffer::Branch(..) => None,
+            })
+            .collect();
+        assert!(changes.len() > 3);
+        for (number, one) in changes.iter().enumerate() {
+            let mut others = changes[number + 1..].iter();
+            assert!(
+                others.all(|other| fixes::differs(one, other)),
+                "{}",
+                one.title
+            );
+        }
+    }
+
+    #[test]
+    fn theory_is_asked_only_about_the_promises_that_the_run_breaks() {
+        let (store, run) = opened("double-transfer");
+        let asked = offers(&store, run.as_ref());
+        let asked = asked
+            .iter()
+            .filter(|offer| offer.name.starts_with("What theory"));
+        assert!((1..=broken(run.as_ref()).len()).contains(&asked.count()));
+    }
+
+    #[test]
+    fn other_runs_of_the_story_are_offered_and_the_current_one_is_not() {
+        let (store, run) = opened("double-transfer");
+        let store = story::reseed(&store, 12).apply(&store).state;
+        let offers = offers(&store, run.as_ref());
+        assert_eq!(offers[0].name, "Runs of this story");
+        let names: Vec<&str> = offers[0].rivals.iter().map(CompareOffer::name).collect();
+        assert_eq!(names, ["the story as it was"]);
+    }
+}

@@ -1,0 +1,157 @@
+//! The panel's tab “Settings”: every knob that is not in sight already.
+
+use replication::scenario::{ProtocolKind, Scenario};
+
+use crate::knobs::{self, Board, Knob, KnobGroup, TOLD_IN_SIGHT, with_locks};
+use crate::store::PageState;
+
+/// The knobs whose settings the playground's modes and sliders have.
+const IN_THE_PLAYGROUND: [&str; 8] = [
+    "entrance",
+    "done",
+    "copies",
+    "each-region",
+    "write-quorum",
+    "semi-sync-k",
+    "read-quorum",
+    "lag",
+];
+
+/// The knobs in the toolbar of a story.
+pub fn in_toolbar(board: &Board) -> Vec<Knob> {
+    let mut told = knobs::story_knobs(board);
+    told.truncate(TOLD_IN_SIGHT);
+    with_locks(board, told)
+}
+
+/// The groups of the tab, none of them empty. A line is marked if it has another value than in `first`.
+pub fn groups(store: &PageState, board: &Board, first: &Scenario) -> Vec<KnobGroup> {
+    let told = in_toolbar(board);
+    let has_leader = board.scenario.structure.kind != ProtocolKind::Leaderless;
+    let is_in_sight = |id: &str| match (store.shows_survey, store.is_playground()) {
+        // The lag and the traffic stand above the designs. That lag does not apply without a leader.
+        (true, _) => id == "lag" && has_leader || id.starts_with("writes_per_s"),
+        // A chain is none of the modes, so a playground can't be one.
+        (false, true) => IN_THE_PLAYGROUND.contains(&id) || id == "chain",
+        (false, false) => told.iter().any(|knob| knob.id() == Some(id)),
+    };
+    let before = knobs::groups(knobs::all(&Board::at_start(first)));
+    let before = before.iter().flat_map(|group| &group.lines);
+    let before: Vec<_> = before.filter_map(|line| line.knob.reading()).collect();
+    let mut groups = knobs::groups(with_locks(board, knobs::all(board)));
+    for KnobGroup { lines, .. } in &mut groups {
+        lines.retain(|line| !line.knob.id().is_some_and(is_in_sight));
+        for line in lines {
+            line.is_changed = line.knob.reading().is_some_and(|(id, _, value)| {
+                before
+                    .iter()
+                    .any(|&(other, _, old)| other == id && old != value)
+            });
+        }
+    }
+    groups.retain(|group| !group.lines.is_empty());
+    groups
+}
+
+/// Whether each word of a query is in one of these texts. Capitals don't matter.
+pub fn is_found(query: &str, texts: &[&str]) -> bool {
+    let texts = texts.join("\n").to_lowercase();
+    query
+        .to_lowercase()
+        .split_whitespace()
+        .all(|word| texts.contains(word))
+}
+
+#[cfg(test)]
+mod tests {
+    use std::sync::Arc;
+
+    use playground::{Mode, Playground, Setup, opening};
+    use replication::primitives::time::SimTime;
+    use serde_json::json;
+    use test_support::shipped;
+
+    use super::*;
+    use crate::knobs::KnobLine;
+    use crate::tests::visitor::changed;
+
+    fn store_of(scenario: Scenario) -> PageState {
+        PageState::open(Arc::new(scenario), 1, "".into())
+    }
+
+    fn lines(store: &PageState, first: &Scenario) -> Vec<KnobLine> {
+        let groups = groups(store, &Board::at_start(&store.scenario), first);
+        groups.into_iter().flat_map(|group| group.lines).collect()
+    }
+
+    fn ids<'a>(knobs: impl IntoIterator<Item = &'a Knob>) -> Vec<String> {
+        let ids = knobs.into_iter().filter_map(Knob::id);
+        let mut ids: Vec<String> = ids.map(str::to_owned).collect();
+        ids.sort();
+        ids
+    }
+
+    #[test]
+    fn in_a_story_each_setting_has_one_control_and_at_most_three_are_in_the_toolbar() {
+        for (file, story) in shipped::all() {
+            let board = Board::at_start(&story);
+            let (toolbar, tab) = (
+                in_toolbar(&board),
+                lines(&store_of((*story).clone()), &story),
+            );
+            assert!(toolbar.len() <= 3, "{file}");
+            let all = knobs::groups(knobs::all(&board));
+            let all = all.iter().flat_map(|group| &group.lines);
+            assert_eq!(
+                ids(tab.iter().map(|line| &line.knob).chain(&toolbar)),
+                ids(all.map(|line| &line.knob)),
+                "{file}"
+            );
+        }
+    }
+
+    #[test]
+    fn in_the_playground_no_line_moves_the_mode_or_a_slider() {
+        for mode in Mode::ALL {
+            let store = store_of(Playground::default().in_mode(mode).scenario());
+            let lines = lines(&store, &opening());
+            assert!(lines.len() > 15, "{mode:?}");
+            // Each region needs a copy.
+            for line in lines
+                .iter()
+                .filter(|line| line.knob.id() != Some("regions"))
+            {
+                for change in line.knob.changes() {
+                    if let Ok(changed) = changed(&store, SimTime::ZERO, change) {
+                        // With many leaders, the run waits for more if conflicts are refused. The choice of W stays.
+                        let after = changed.playground().unwrap().setup;
+                        assert_eq!(after, Setup::of(&store.scenario), "{:?}", line.knob.id());
+                    }
+                }
+            }
+        }
+    }
+
+    #[test]
+    fn only_what_was_changed_is_marked() {
+        let story = shipped::one("double-transfer");
+        let changed = story.with("/network/loss_percent", json!(5)).unwrap();
+        let lines = lines(&store_of(changed), &story);
+        let marked = lines.iter().filter(|line| line.is_changed);
+        assert_eq!(ids(marked.map(|line| &line.knob)), ["loss"]);
+    }
+
+    #[test]
+    fn a_setting_is_found_by_its_name_its_options_and_its_real_name() {
+        let lines = lines(&store_of(opening()), &opening());
+        let found = |query: &str| {
+            let found = lines.iter().filter(|line| is_found(query, &line.texts()));
+            ids(found.map(|line| &line.knob))
+        };
+        assert_eq!(found("LOST  messages"), ["loss"]);
+        assert_eq!(found("loss"), ["loss"]);
+        assert_eq!(found("sticky"), ["reads"]);
+        assert_eq!(found("wal_sender"), ["failure-timeout"]);
+        assert_eq!(found("no such thing at all"), [""; 0]);
+    }
+}

@@ -1,0 +1,64 @@
+//! What the page calls the places in a scenario that a survey's warnings and assumptions point to.
+
+use text::{msg, tr};
+
+const NAMES: [(&str, &str); 6] = [
+    ("/limits/time_ms", msg!("A run ends after")),
+    ("/network/client_timeout_ms", msg!("Clients give up after")),
+    ("/network/lag_split", msg!("Where the lag is")),
+    (
+        "/network/lag_spikes/to_ms",
+        msg!("At times the lag rises to"),
+    ),
+    (
+        "/network/lag_spikes/every_ms",
+        msg!("That happens about every"),
+    ),
+    (
+        "/network/lag_spikes/together",
+        msg!("For all followers at once"),
+    ),
+];
+
+/// The name of the control that sets this place, if a single one does.
+pub fn control_name(pointer: &str) -> Option<&'static str> {
+    let found = NAMES.iter().find(|(place, _)| *place == pointer);
+    found.map(|(_, name)| tr(name))
+}
+
+#[cfg(test)]
+mod tests {
+    use std::sync::Arc;
+
+    use replication::run;
+    use serde_json::json;
+    use test_support::shipped;
+
+    use super::*;
+    use crate::knobs::{Board, Knob, all};
+
+    fn has(knob: &Knob, pointer: &str, wanted: &str) -> bool {
+        let name = match knob {
+            Knob::Group(_, knobs) => {
+                return knobs.iter().any(|knob| has(knob, pointer, wanted));
+            }
+            Knob::Slider(slider) => &slider.name,
+            Knob::Switch(switch) => &switch.name,
+            Knob::List(list) => &list.name,
+            _ => return false,
+        };
+        name == wanted && format!("{knob:?}").contains(pointer)
+    }
+
+    #[test]
+    fn each_name_is_that_of_the_knob_that_sets_its_place() {
+        let story = shipped::one("everyone-reads-and-writes");
+        let story = story.with("/network/lag_spikes", json!({ "to_ms": 5000 }));
+        let story = Arc::new(story.unwrap());
+        let run = run::open(Arc::clone(&story), 0);
+        let all = Knob::Group("", all(&Board::of(&story, run.as_ref())));
+        for (pointer, name) in NAMES {
+            assert!(has(&all, pointer, name), "{pointer}");
+        }
+    }
+}

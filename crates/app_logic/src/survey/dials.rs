@@ -1,0 +1,145 @@
+//! The sliders that change the world of all designs.
+
+use std::sync::Arc;
+
+use narration::quantity::{decimal, duration};
+use replication::primitives::delay::Delay;
+use replication::scenario::{Does, Scenario};
+use serde_json::{Value as Json, json};
+use text::tr;
+
+use super::{Lab, Line, has_lag};
+
+/// The stops of the slider for the lag, in milliseconds.
+const LAGS_MS: &[u32] = &[
+    0, 1, 2, 5, 10, 20, 30, 40, 50, 60, 80, 100, 120, 160, 200, 250, 300, 400, 500, 800, 1000,
+    2000, 5000, 10_000, 30_000, 60_000,
+];
+/// The stops of the slider for the traffic, in writes a second.
+const WRITES_PER_S: &[u32] = &[1, 2, 4, 8, 12, 20, 40, 80, 120, 200, 400];
+
+/// A slider that changes all designs.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum WorldDial {
+    /// The replication lag of the designs that have leaders.
+    Lag,
+    /// How much all random clients write together.
+    Writes,
+}
+
+impl WorldDial {
+    /// All of them, in the order of the page.
+    pub const ALL: [WorldDial; 2] = [WorldDial::Lag, WorldDial::Writes];
+
+    /// What the page calls it.
+    pub fn name(self) -> &'static str {
+        match self {
+            WorldDial::Lag => tr!("Lag"),
+            WorldDial::Writes => tr!("Writes a second"),
+        }
+    }
+
+    /// Why no design has it, if none has.
+    pub fn why_not(self) -> &'static str {
+        match self {
+            WorldDial::Lag => tr!("Lag applies only to designs with a leader"),
+            WorldDial::Writes => tr!("The story decides who writes when"),
+        }
+    }
+
+    /// The number of its last stop.
+    pub fn last_stop(self) -> usize {
+        self.stops().len() - 1
+    }
+
+    fn stops(self) -> &'static [u32] {
+        match self {
+            WorldDial::Lag => LAGS_MS,
+            WorldDial::Writes => WRITES_PER_S,
+        }
+    }
+
+    /// Its value in a design, if the design has one.
+    fn of(self, design: &Scenario) -> Option<f64> {
+        match self {
+            WorldDial::Lag => match design.settings.network.replication {
+                Delay::LogNormal { median_ms: ms, .. } | Delay::Constant { ms } => {
+                    has_lag(design).then_some(ms)
+                }
+                _ => None,
+            },
+            WorldDial::Writes => {
+                let rates = random_writes(design).map(|(_, per_s)| per_s);
+                rates.reduce(|sum, per_s| sum + per_s)
+            }
+        }
+    }
+
+    /// The design with this value. `None` if the design has no such value, or has this one already.
+    fn set(self, design: &Scenario, value: f64) -> Option<Arc<Scenario>> {
+        let old = self.of(design).filter(|old| *old != value)?;
+        let changes = match self {
+            WorldDial::Lag => vec![("/network/replication_lag_ms".to_owned(), value)],
+            // Each client keeps its share of the writes.
+            WorldDial::Writes => {
+                let even = 1.0 / random_writes(design).count() as f64;
+                let rates = random_writes(design).map(|(client, per_s)| {
+                    let share = if old > 0.0 { per_s / old } else { even };
+                    let pointer = format!("/clients/{client}/random/writes_per_s");
+                    (pointer, share * value)
+                });
+                rates.collect()
+            }
+        };
+        let changes = changes.iter().map(|(at, to)| (at.as_str(), number(*to)));
+        design.with_all(changes).ok().map(Arc::new)
+    }
+}
+
+impl Lab {
+    /// The stop at which a slider stands, and its value in words. `None` if no design has such a value.
+    pub fn dial(&self, dial: WorldDial) -> Option<(usize, String)> {
+        let value = self.in_turn().find_map(|line| dial.of(&line.settings))?;
+        let written = match dial {
+            WorldDial::Lag => duration((value * 1000.0).round() as u64),
+            WorldDial::Writes => decimal((value * 10.0).round() as u64, 10),
+        };
+        // The rates of the clients are rounded, so their sum may be a little above its stop.
+        let below = |stop: &u32| f64::from(*stop) < value - 0.05;
+        let stop = dial.stops().partition_point(below).min(dial.last_stop());
+        Some((stop, written))
+    }
+
+    /// Moves a slider to one of its stops. The lines that this changes start again.
+    pub fn turn(&mut self, dial: WorldDial, stop: usize) {
+        let value = dial.stops()[stop.min(dial.last_stop())].into();
+        let turned = self
+            .in_turn()
+            .find_map(|line| dial.set(&line.settings, value));
+        if let Some(turned) = turned {
+            self.is_edited = true;
+            self.adopt_world_of(&turned);
+        }
+    }
+
+    /// All lines, beginning with the current one.
+    fn in_turn(&self) -> impl Iterator<Item = &Line> {
+        self.lines.get(self.current).into_iter().chain(&self.lines)
+    }
+}
+
+/// The random clients, each with its writes a second.
+fn random_writes(design: &Scenario) -> impl Iterator<Item = (usize, f64)> {
+    let clients = design.clients.iter().zip(&design.settings.rates);
+    let random = clients.enumerate();
+    let random = random.filter(|(_, (plan, _))| matches!(plan.does, Does::Random { .. }));
+    random.map(|(client, (_, rates))| (client, rates.writes_per_s))
+}
+
+/// A number as people write it in a file: with at most three decimals, and with none if it is whole.
+fn number(value: f64) -> Json {
+    match (value * 1000.0).round() as u64 {
+        thousandths if thousandths.is_multiple_of(1000) => json!(thousandths / 1000),
+        thousandths => json!(thousandths as f64 / 1000.0),
+    }
+}

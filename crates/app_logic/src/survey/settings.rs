@@ -1,0 +1,166 @@
+//! The settings behind the results, for readers who want to check or repeat them.
+
+use serde_json::Value as Json;
+use text::tr;
+
+use super::Line;
+
+/// The parts of a scenario that are settings. The others tell its story, or say what happens.
+const SETTINGS: [&str; 7] = [
+    "protocol", "network", "reads", "writes", "backups", "regions", "limits",
+];
+/// The largest number of fields that are listed for a line.
+const FIELDS_MAX: usize = 60;
+/// The longest value that is shown whole, in characters.
+const VALUE_CHARS: usize = 60;
+
+/// Some settings, in words.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Note {
+    /// Which designs have them. `None` if there is only one.
+    pub about: Option<String>,
+    /// The places and their values.
+    pub words: String,
+}
+
+/// A field, as a JSON pointer, and its value.
+type Field = (String, String);
+
+/// The settings of these lines, by their places in a scenario: first those that all have, then those of each line. A star
+/// stands for all clients.
+pub fn settings(lines: &[Line]) -> Vec<Note> {
+    let all = lines.iter().map(|line| fields(&line.scenario.document));
+    let mut all: Vec<Vec<Field>> = all.collect();
+    let Some((last, others)) = all.split_last_mut() else {
+        return Vec::new();
+    };
+    let mut shared = Vec::new();
+    last.retain(|field| {
+        let is_shared = others.iter().all(|fields| fields.contains(field));
+        if is_shared {
+            shared.push(field.clone());
+        }
+        !is_shared
+    });
+    for fields in others {
+        fields.retain(|field| !shared.contains(field));
+    }
+    let about_all = (lines.len() > 1).then(|| tr!("All designs").to_owned());
+    let about = lines.iter().map(|line| Some(line.label.clone()));
+    let named = [about_all].into_iter().chain(about);
+    let notes = named.zip([shared].into_iter().chain(all));
+    let notes = notes.filter(|(_, fields)| !fields.is_empty());
+    notes.map(|(about, fields)| note(about, fields)).collect()
+}
+
+fn note(about: Option<String>, fields: Vec<Field>) -> Note {
+    let written = fields.into_iter().take(FIELDS_MAX);
+    let written = written.map(|(name, value)| format!("{name}={value}"));
+    Note {
+        about,
+        words: written.collect::<Vec<_>>().join(", "),
+    }
+}
+
+fn fields(document: &Json) -> Vec<Field> {
+    let mut fields = Vec::new();
+    for name in SETTINGS {
+        if let Some(part) = document.get(name) {
+            collect(part, format!("/{name}"), &mut fields);
+        }
+    }
+    // Most clients of a survey do the same, so they are told together.
+    let clients = document.get("clients").and_then(Json::as_array);
+    for client in clients.into_iter().flatten() {
+        if let Some(random) = client.get("random") {
+            collect(random, "/clients/*/random".to_owned(), &mut fields);
+        }
+    }
+    fields
+}
+
+fn collect(part: &Json, pointer: String, fields: &mut Vec<Field>) {
+    match part {
+        Json::Object(parts) => {
+            for (name, part) in parts {
+                collect(part, format!("{pointer}/{name}"), fields);
+            }
+        }
+        Json::Array(parts) if parts.iter().any(Json::is_object) => {
+            for (place, part) in parts.iter().enumerate() {
+                collect(part, format!("{pointer}/{place}"), fields);
+            }
+        }
+        Json::Array(parts) => {
+            let values: Vec<String> = parts.iter().map(in_words).collect();
+            add(pointer, &values.join(" "), fields);
+        }
+        value => add(pointer, &in_words(value), fields),
+    }
+}
+
+fn in_words(value: &Json) -> String {
+    value
+        .as_str()
+        .map_or_else(|| value.to_string(), str::to_owned)
+}
+
+fn add(pointer: String, value: &str, fields: &mut Vec<Field>) {
+    let mut short: String = value.chars().take(VALUE_CHARS).collect();
+    if short.len() < value.len() {
+        short.push('…');
+    }
+    match fields.iter_mut().find(|field| field.0 == pointer) {
+        Some((_, values)) if values.split(" or ").any(|value| value == short) => {}
+        Some((_, values)) => *values = format!("{values} or {short}"),
+        None => fields.push((pointer, short)),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use test_support::shipped;
+
+    use super::*;
+    use crate::survey::tests::{alone, beside};
+
+    #[test]
+    fn what_all_lines_have_is_said_once() {
+        let story = shipped::one("everyone-reads-and-writes");
+        assert_eq!(settings(&[]), []);
+        let mut lab = alone(&story);
+        lab.rename(0, "any");
+        let notes = settings(lab.lines());
+        assert_eq!((notes.len(), &notes[0].about), (1, &None));
+        assert!(notes[0].words.contains("/reads/policy=any"));
+        let reads = ("/clients/1/random/reads_per_s", 8.into());
+        beside(&mut lab, &[("/reads/policy", "leader".into()), reads]);
+        lab.rename(1, "leader");
+        let notes = settings(lab.lines());
+        let own = |about: &str, words: &str| Note {
+            about: Some(about.to_owned()),
+            words: words.to_owned(),
+        };
+        assert!(notes[0].words.contains("/network/replication_lag_ms=100"));
+        assert!(notes[0].words.contains("/clients/*/random/writes_per_s=1"));
+        assert!(
+            notes[0]
+                .words
+                .contains("/clients/*/random/reads_per_s=5 or 8")
+        );
+        assert_eq!(
+            notes[1..],
+            [
+                own("any", "/reads/policy=any"),
+                own("leader", "/reads/policy=leader"),
+            ]
+        );
+    }
+
+    #[test]
+    fn long_values_are_cut() {
+        let mut fields = Vec::new();
+        collect(&Json::from("ü".repeat(90)), "/a".to_owned(), &mut fields);
+        assert_eq!(fields[0].1.chars().count(), VALUE_CHARS + 1);
+    }
+}

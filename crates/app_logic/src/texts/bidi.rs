@@ -1,0 +1,112 @@
+//! Names and texts that are written from right to left, as Arabic and Hebrew are.
+//!
+//! In a sentence from left to right, such a name would also turn round what stands next to it. So the page runs a copy
+//! of the scenario in which each such name stands between two invisible characters, which keep it to itself. All
+//! sentences and labels take the names from there. The scenario's document has the names as they were written.
+
+use std::sync::Arc;
+
+use replication::scenario::Scenario;
+use serde_json::Value as Json;
+use text::bidi::has_rtl;
+
+/// The text up to [`END`] has a direction of its own.
+const BEGIN: char = '\u{2068}';
+const END: char = '\u{2069}';
+
+/// The scenario for a run on the screen. If nothing in it is written from right to left, it is the same.
+pub(crate) fn for_screen(scenario: Arc<Scenario>) -> Arc<Scenario> {
+    let mut names = scenario.names.clone();
+    let all = [
+        &mut names.nodes,
+        &mut names.clients,
+        &mut names.keys,
+        &mut names.texts,
+        &mut names.items,
+        &mut names.regions,
+        &mut names.idempotency_keys,
+    ];
+    let mut is_same = true;
+    for name in all.into_iter().flatten().filter(|name| has_rtl(name)) {
+        *name = format!("{BEGIN}{name}{END}");
+        is_same = false;
+    }
+    if is_same {
+        return scenario;
+    }
+    Arc::new(Scenario {
+        names,
+        ..Scenario::clone(&scenario)
+    })
+}
+
+/// An entry for the script with the names as the scenario's document has them.
+pub(crate) fn as_written(entry: &Json) -> Json {
+    let text = |text: &str| {
+        let inner = text.strip_prefix(BEGIN);
+        let inner = inner.and_then(|text| text.strip_suffix(END));
+        inner.unwrap_or(text).to_owned()
+    };
+    match entry {
+        Json::String(name) => text(name).into(),
+        Json::Array(entries) => entries.iter().map(as_written).collect(),
+        Json::Object(fields) => {
+            let fields = fields.iter();
+            fields
+                .map(|(name, of)| (text(name), as_written(of)))
+                .collect()
+        }
+        _ => entry.clone(),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use replication::primitives::time::SimTime;
+    use replication::run;
+    use scene::SceneIndex;
+    use serde_json::json;
+    use test_support::shipped;
+
+    use super::*;
+
+    #[test]
+    fn names_from_right_to_left_stand_alone_in_sentences() {
+        let document = json!({
+            "version": 1,
+            "title": "T",
+            "protocol": { "kind": "single_leader", "nodes": 2 },
+            "clients": [{ "name": "Bob", "does": [{ "write": { "تعليق": "مرحبا 42!" } }] }],
+        });
+        let scenario = Arc::new(Scenario::from_document(document).unwrap());
+        let mut run = run::open(for_screen(scenario.clone()), 1);
+        run.seek(SimTime(u64::MAX));
+        let mut index = SceneIndex::new();
+        index.update(run.as_ref());
+        let said = scene::text_alternative(run.as_ref(), &index);
+        let said = format!("{said:?}")
+            .replace("\\u{2068}", "[")
+            .replace("\\u{2069}", "]");
+        assert!(
+            said.contains("[تعليق]") && said.contains("[مرحبا 42!]"),
+            "{said}"
+        );
+        assert!(!said.contains("[Bob]"), "{said}");
+    }
+
+    #[test]
+    fn other_scenarios_are_not_touched() {
+        let scenario = shipped::one("double-transfer");
+        assert!(Arc::ptr_eq(&for_screen(scenario.clone()), &scenario));
+    }
+
+    #[test]
+    fn what_a_visitor_does_has_the_names_as_they_were_written() {
+        let done =
+            json!({ "cut": ["\u{2068}א\u{2069}", "B"], "write": { "\u{2068}ג\u{2069}": 1 } });
+        assert_eq!(
+            as_written(&done),
+            json!({ "cut": ["א", "B"], "write": { "ג": 1 } })
+        );
+    }
+}

@@ -1,0 +1,154 @@
+//! Places in the JSON that an author has typed, with its comments and its layout.
+//!
+//! The scenario's reader has accepted the syntax of each text before it is parsed here, so its depth is limited.
+
+use std::ops::Range;
+
+use jsonc_parser::ast::Value;
+use jsonc_parser::common::Ranged;
+use jsonc_parser::{CollectOptions, ParseOptions, parse_to_ast};
+use replication::primitives::ids::{ClientId, OpId};
+use replication::primitives::time::SimTime;
+use replication::scenario::syntax_error;
+use replication::scenario::{Scenario, ScenarioError};
+use replication::warning::Warning;
+
+use super::{NamedMoment, Problem};
+
+fn parse(text: &str) -> Option<Value<'_>> {
+    let parsed = parse_to_ast(text, &CollectOptions::default(), &ParseOptions::default());
+    parsed.ok()?.value
+}
+
+/// The entries of the list in a field of an object.
+fn list<'a>(object: &'a Value<'a>, field: &str) -> &'a [Value<'a>] {
+    let list = object.as_object().and_then(|it| it.get_array(field));
+    list.map_or(&[], |list| &list.elements)
+}
+
+/// The reader's error, at its place.
+pub fn error(text: &str, error: &ScenarioError) -> Problem {
+    let message = error.to_string();
+    if !error.pointer.is_empty() {
+        return problem(text, parse(text).as_ref(), &error.pointer, message, true);
+    }
+    let start = syntax_error(text).map_or(0, |syntax| syntax.offset_in(text));
+    let word = text[start..].split(char::is_whitespace).next();
+    Problem {
+        span: start..start + word.map_or(0, str::len),
+        message,
+        is_error: true,
+    }
+}
+
+/// The warnings, at their places.
+pub fn warnings(text: &str, all: &[Warning]) -> Vec<Problem> {
+    let root = all.first().and_then(|_| parse(text));
+    let placed = |it: &Warning| problem(text, root.as_ref(), &it.pointer, it.to_string(), false);
+    all.iter().map(placed).collect()
+}
+
+fn problem(
+    text: &str,
+    root: Option<&Value>,
+    pointer: &str,
+    message: String,
+    is_error: bool,
+) -> Problem {
+    let whole = root.map_or(0..0, |root| span_of(root, pointer));
+    // Of a long list or object, only the first line is marked.
+    let first = text[whole.clone()].lines().next().unwrap_or_default();
+    let line = text[..whole.start].matches('\n').count() + 1;
+    Problem {
+        span: whole.start..whole.start + first.len(),
+        message: if root.is_some() && !pointer.is_empty() {
+            format!("line {line}: {message}")
+        } else {
+            message
+        },
+        is_error,
+    }
+}
+
+/// The field or entry that a JSON pointer names. If it is missing, this is the one that should have it.
+fn span_of(root: &Value, pointer: &str) -> Range<usize> {
+    let (mut value, mut span) = (root, root.range());
+    for part in pointer.split('/').skip(1) {
+        let name = part.replace("~1", "/").replace("~0", "~");
+        let next = match value {
+            Value::Object(object) => object.get(&name).map(|field| (&field.value, field.range())),
+            Value::Array(list) => (name.parse().ok())
+                .and_then(|place: usize| list.elements.get(place))
+                .map(|entry| (entry, entry.range())),
+            _ => None,
+        };
+        let Some(next) = next else { break };
+        (value, span) = next;
+    }
+    span.start..span.end
+}
+
+/// The steps of clients, and the entries that have a time.
+pub fn moments(text: &str, scenario: &Scenario) -> Vec<(Range<usize>, NamedMoment)> {
+    let Some(root) = parse(text) else {
+        return Vec::new();
+    };
+    let mut moments = Vec::new();
+    for (client, plan) in (0..).map(ClientId).zip(list(&root, "clients")) {
+        for (number, step) in (0..).zip(list(plan, "does")) {
+            let over = NamedMoment::After(OpId { client, number });
+            moments.push((step.start()..step.end(), over));
+        }
+    }
+    for field in ["script", "deliveries", "narration"] {
+        for (place, entry) in list(&root, field).iter().enumerate() {
+            let read = &scenario.document[field][place];
+            let from_ms = read["at_ms"].as_u64().map(|ms| ms * 1000);
+            if let Some(us) = read["at_us"].as_u64().or(from_ms) {
+                moments.push((entry.start()..entry.end(), NamedMoment::At(SimTime(us))));
+            }
+        }
+    }
+    moments
+}
+
+/// The text with an entry in `deliveries`: in place of the one with this number, or as a new one. All else stays as it is.
+pub fn with_delivery(text: &str, replaced: Option<usize>, entry: &str) -> Option<String> {
+    let root = parse(text)?;
+    let object = root.as_object()?;
+    let last = object.properties.last()?;
+    let indent = indent_at(text, last.start());
+    let alone = format!("[\n{indent}{indent}{entry}\n{indent}]");
+    let entries = list(&root, "deliveries");
+    let (span, new) = match (object.get("deliveries"), entries.first(), replaced) {
+        (_, _, Some(place)) => {
+            let old = entries.get(place)?;
+            (old.start()..old.end(), entry.to_owned())
+        }
+        (Some(field), Some(first), None) => {
+            let inside = field.value.start() + 1;
+            let new = if text[inside..first.start()].contains('\n') {
+                format!("\n{}{entry},", indent_at(text, first.start()))
+            } else {
+                format!("{entry}, ")
+            };
+            (inside..inside, new)
+        }
+        (Some(field), None, None) => (field.value.start()..field.value.end(), alone),
+        (None, _, None) => {
+            // A comma or a comment may follow the last field.
+            let after = text[last.end()..object.end() - 1].trim_end();
+            let has_comma = after.trim_start().starts_with(',');
+            let comma = if has_comma { "" } else { "," };
+            let new = format!("{comma}{after}\n{indent}\"deliveries\": {alone}");
+            (last.end()..last.end() + after.len(), new)
+        }
+    };
+    Some(format!("{}{new}{}", &text[..span.start], &text[span.end..]))
+}
+
+/// The spaces at the beginning of the line that has this byte.
+fn indent_at(text: &str, at: usize) -> &str {
+    let line = text[..at].rsplit('\n').next().unwrap_or_default();
+    &line[..line.len() - line.trim_start().len()]
+}

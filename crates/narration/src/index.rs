@@ -1,0 +1,58 @@
+//! A run's index, together with the lines that narrate the run.
+
+use std::ops::Deref;
+use std::sync::Arc;
+
+use replication::primitives::time::SimTime;
+use replication::run::Run;
+use replication::scenario::{Scenario, StepTrigger};
+use run_index::RunIndex;
+
+/// A line of narration, with the number of records after which it is said. `usize::MAX` is the end.
+pub type Line = (usize, String);
+
+/// A [`RunIndex`], to which it dereferences, and the narration of that run.
+#[derive(Clone, Debug, Default)]
+pub struct NarrationIndex {
+    facts: RunIndex,
+    /// The captions that the author of a figure has written for this run, each with its moment.
+    pub captions: Vec<(SimTime, String)>,
+    /// The generated narration of a story that the user has edited.
+    pub(crate) edited_lines: Vec<Line>,
+    /// How many records an edited story has in common with the run before the edit, as far as both were simulated.
+    pub(crate) common_records: usize,
+    /// The lines that are attached to clients' steps and to entries of the script.
+    pub(crate) step_lines: Vec<(StepTrigger, String)>,
+    /// The scenario that `step_lines` were read from.
+    scenario: Option<Arc<Scenario>>,
+}
+
+impl NarrationIndex {
+    /// Indexes the records that are new since the last call.
+    pub fn update(&mut self, run: &dyn Run) {
+        self.facts.update(run);
+        let scenario = run.scenario();
+        if !(self.scenario.as_ref()).is_some_and(|known| Arc::ptr_eq(known, scenario)) {
+            self.step_lines.clear();
+            for line in scenario.step_lines() {
+                self.step_lines.push((line.cue, line.say.to_owned()));
+            }
+            self.scenario = Some(Arc::clone(scenario));
+        }
+    }
+
+    /// Copies the captions and the generated narration from another index of the same run.
+    pub fn copy_lines_from(&mut self, other: &NarrationIndex) {
+        self.captions.clone_from(&other.captions);
+        self.edited_lines.clone_from(&other.edited_lines);
+        self.common_records = other.common_records;
+    }
+}
+
+impl Deref for NarrationIndex {
+    type Target = RunIndex;
+
+    fn deref(&self) -> &RunIndex {
+        &self.facts
+    }
+}

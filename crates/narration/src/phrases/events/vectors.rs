@@ -1,0 +1,47 @@
+//! The vectors of writes, and the writes that wait for others.
+
+use replication::trace::{Kind, Record};
+use run_index::Moment;
+use text::language::sentences;
+use text::tr;
+
+use super::clients;
+use crate::vectors::VectorWording;
+use crate::wording::Wording;
+
+/// The sentence for a record, if it has to do with a vector.
+pub(super) fn words(moment: &Moment<'_>, record: &Record) -> Option<String> {
+    match record.kind {
+        Kind::Stored { newest: true, .. } => {
+            let (node, write, vector) = moment.stored_vector(record)?;
+            let (name, value) = (moment.names.node(node), moment.result_label(write));
+            let value = tr!("{value} {vector}");
+            let number = tr!("{number}: {value}", number = write.0);
+            Some(tr!("{name} stored #{number}."))
+        }
+        Kind::Saw { held, .. } if moment.has_version_vectors() => {
+            let vector = moment.version_vector_text(held.version?)?;
+            let seen = clients::words(moment, &record.kind)?;
+            Some(sentences(&[seen, tr!("Its version is {vector}.")]))
+        }
+        Kind::Delivered => {
+            let held = moment.held_back_by(record)?;
+            let (name, write) = (
+                moment.names.node(held.node),
+                moment.write_number(held.write),
+            );
+            let awaited = held.awaited.map(|write| moment.write_number(write));
+            let awaited = awaited.unwrap_or_else(|| tr!("an earlier write").to_owned());
+            Some(match held.stamp {
+                Some(stamp) => tr!(
+                    "{name} holds back {write}: it waits for {awaited}.",
+                    write = format!("{write} {}", moment.vector_text(&stamp))
+                ),
+                None => tr!(
+                    "{name} does not take {write} yet: it waits for {awaited}, which the writer knows."
+                ),
+            })
+        }
+        _ => None,
+    }
+}

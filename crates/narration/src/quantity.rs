@@ -1,0 +1,25 @@
+//! Times, numbers and lists in words: those of the crate `text`, each as a `String`.
+
+pub use text::language::{listed, uncapitalised};
+pub use text::number::percent;
+pub use text::time::duration;
+
+/// A moment, as the time since the start of the run: "330 ms", "1.842 s".
+pub fn timestamp(us: u64) -> String {
+    text::time::moment(us).to_string()
+}
+
+/// A moment on a running clock: "0.330 s".
+pub fn clock(us: u64) -> String {
+    text::time::clock(us).to_string()
+}
+
+/// A fraction of a power of ten: "1.5", "20".
+pub fn decimal(parts: u64, of: u64) -> String {
+    text::number::decimal(parts, of).to_string()
+}
+
+/// How long somebody has waited, in whole milliseconds: "53 ms", "1.2 s".
+pub fn wait_words(us: u64) -> String {
+    duration(us.saturating_add(500) / 1000 * 1000)
+}

@@ -1,0 +1,140 @@
+//! Turns the scene's drawings into SVG, PNG, PDF and GIF, without a browser.
+//!
+//! A drawing is SVG whose shapes have classes. The page's own style sheets give them their looks, and `resvg` paints them
+//! with the fonts in `fonts/`. Nothing here knows about replication, or writes a file.
+
+#![forbid(unsafe_code)]
+
+mod fonts;
+mod sheets;
+mod style;
+
+use animation::Animation;
+use krilla::Document;
+use krilla::geom::Size;
+use krilla::page::PageSettings;
+use krilla_svg::{SurfaceExt, SvgSettings};
+use resvg::tiny_skia::{Pixmap, Transform};
+use resvg::usvg::Tree;
+
+pub use animation::FrameTiming;
+use fonts::Fonts;
+pub use sheets::Theme;
+use style::{Styled, Styler};
+
+/// Makes files of drawings. Each method fails, with a sentence, only if a drawing is not what the scene writes.
+pub struct Renderer {
+    styler: Styler,
+    fonts: Fonts,
+    scale: f32,
+}
+
+impl Renderer {
+    /// A painter whose PNGs and GIFs have `scale` pixels for each pixel of a drawing.
+    pub fn new(theme: Theme, scale: f32) -> Renderer {
+        Renderer {
+            styler: Styler::new(theme),
+            fonts: Fonts::new(),
+            scale,
+        }
+    }
+
+    /// The characters that were painted as boxes so far, because no font has them.
+    pub fn missing(&self) -> impl Iterator<Item = char> {
+        self.fonts.missing()
+    }
+
+    /// SVG that needs no style sheet. Its texts are texts, so the program that shows it chooses their fonts.
+    pub fn svg(&mut self, drawing: &str) -> Result<Vec<u8>, String> {
+        Ok(self.styler.style(drawing)?.whole().into_bytes())
+    }
+
+    /// A PNG.
+    pub fn png(&mut self, drawing: &str) -> Result<Vec<u8>, String> {
+        let styled = self.styler.style(drawing)?;
+        let mut pixels = self.canvas(&styled)?;
+        self.paint(&styled.whole(), &mut pixels)?;
+        png(&pixels).map_err(|error| error.to_string())
+    }
+
+    /// A PDF of one page, with its fonts. A pixel of the drawing is a point.
+    pub fn pdf(&mut self, drawing: &str) -> Result<Vec<u8>, String> {
+        let styled = self.styler.style(drawing)?;
+        let tree = self.fonts.lay_out(&styled.whole())?;
+        let size = Size::from_wh(tree.size().width(), tree.size().height());
+        let size = size.ok_or("the drawing has no size")?;
+        let mut document = Document::new();
+        let mut page = document.start_page_with(PageSettings::new(size));
+        page.surface().draw_svg(&tree, size, SvgSettings::default());
+        page.finish();
+        document.finish().map_err(|error| error.to_string())
+    }
+
+    /// A GIF that repeats. `draw` gets the number of a frame, in rising order, and all its drawings have one size.
+    pub fn gif(
+        &mut self,
+        timings: &[FrameTiming],
+        draw: &mut dyn FnMut(usize) -> String,
+    ) -> Result<Vec<u8>, String> {
+        let mut animation = Animation::new(timings);
+        // The layers of the last frame, each with the pixels of all layers up to it.
+        let mut painted: Vec<(String, Pixmap)> = Vec::new();
+        for (number, timing) in timings.iter().enumerate() {
+            if animation.has_room_for(*timing) {
+                let styled = self.styler.style(&draw(number))?;
+                let pairs = painted.iter().zip(&styled.layers);
+                let same = pairs.take_while(|((old, _), new)| old == *new).count();
+                painted.truncate(same);
+                for layer in &styled.layers[same..] {
+                    let mut pixels = match painted.last() {
+                        Some((_, below)) => below.clone(),
+                        None => self.canvas(&styled)?,
+                    };
+                    self.paint(&styled.with(layer), &mut pixels)?;
+                    painted.push((layer.clone(), pixels));
+                }
+                let (_, pixels) = painted.last().ok_or("the drawing is empty")?;
+                animation.show(pixels.data(), pixels.width() as usize);
+            }
+            animation.wait(*timing);
+        }
+        animation.finish().map_err(|error| error.to_string())
+    }
+
+    fn canvas(&self, styled: &Styled) -> Result<Pixmap, String> {
+        let [width, height] = styled
+            .size
+            .map(|length| (length * self.scale).round() as u32);
+        Pixmap::new(width, height).ok_or_else(|| "the drawing has no size".to_owned())
+    }
+
+    fn paint(&mut self, svg: &str, pixels: &mut Pixmap) -> Result<(), String> {
+        let tree: Tree = self.fonts.lay_out(svg)?;
+        // The drawing covers whole pixels, so that no edge is transparent.
+        let across = pixels.width() as f32 / tree.size().width();
+        let down = pixels.height() as f32 / tree.size().height();
+        resvg::render(
+            &tree,
+            Transform::from_scale(across, down),
+            &mut pixels.as_mut(),
+        );
+        Ok(())
+    }
+}
+
+/// `Pixmap::encode_png` hardly compresses, and keeps the alpha channel, which no picture uses.
+fn png(pixels: &Pixmap) -> Result<Vec<u8>, png::EncodingError> {
+    let mut colours = Vec::with_capacity(pixels.data().len());
+    for pixel in pixels.data().as_chunks::<4>().0 {
+        colours.extend_from_slice(&pixel[..3]);
+    }
+    let mut file = Vec::new();
+    let mut encoder = png::Encoder::new(&mut file, pixels.width(), pixels.height());
+    encoder.set_color(png::ColorType::Rgb);
+    encoder.set_compression(png::Compression::Balanced);
+    encoder.set_filter(png::Filter::NoFilter);
+    let mut writer = encoder.write_header()?;
+    writer.write_image_data(&colours)?;
+    writer.finish()?;
+    Ok(file)
+}

@@ -1,0 +1,197 @@
+//! What the shapes on the wire mean. Each is drawn as on the stage, with an explanation.
+
+use replication::primitives::ids::{NodeId, Place, WriteId};
+use replication::trace::Seq;
+use run_index::{Trip, TripEnd};
+use text::language::{tr, tr_in};
+use text::msg;
+
+use super::chips::{ChipShape, Flight, half_size, tone};
+use crate::shapes::geometry::{Curve, Point};
+use crate::shapes::tone::Hue;
+
+/// The radius of a legend's chips, in pixels.
+pub const CHIP_RADIUS: f64 = 10.0;
+/// Their font size, in pixels.
+const TEXT_SIZE: f64 = 12.0;
+/// The write that they carry, if they carry one.
+const WRITE: WriteId = WriteId(7);
+
+/// The messages, in the order in which a visitor meets them: what each looks like, its text, and what it means.
+const ROWS: [(ChipShape, &str, &str, &str); 16] = [
+    (
+        ChipShape::Request,
+        msg!(context: "what a sign looks like", "Value with an outline"),
+        "$40",
+        msg!("A client’s write. It keeps its colour everywhere."),
+    ),
+    (
+        ChipShape::Replicate,
+        msg!(context: "what a sign looks like", "Value"),
+        "$40",
+        msg!("That write, on its way to another copy."),
+    ),
+    (
+        ChipShape::NoOp,
+        msg!(context: "what a sign looks like", "Grey oval with a word"),
+        msg!(context: "on a message", "I lead"),
+        msg!(
+            "The first log entry of a new leader, on its way to another copy. It changes no data."
+        ),
+    ),
+    (
+        ChipShape::AckCheck,
+        msg!(context: "what a sign looks like", "Green disc with a tick"),
+        "",
+        msg!("“I have it”: a copy tells the sender."),
+    ),
+    (
+        ChipShape::Done,
+        msg!(context: "what a sign looks like", "Green ring with a tick"),
+        "",
+        msg!(
+            "“Done”: the client hears that its write is safe. How safe it is depends on the settings."
+        ),
+    ),
+    (
+        ChipShape::ReadRequest,
+        msg!(context: "what a sign looks like", "Circle with a question mark"),
+        "",
+        msg!("A client asks for a value."),
+    ),
+    (
+        ChipShape::Answer,
+        msg!(context: "what a sign looks like", "Value with a blue outline"),
+        "$40",
+        msg!("The answer: a value, in the colour of the write that made it."),
+    ),
+    (
+        ChipShape::Refusal,
+        msg!(context: "what a sign looks like", "Hollow oval with a word"),
+        msg!(context: "on a message", "no"),
+        msg!("A refusal: no answer rather than a wrong one."),
+    ),
+    (
+        ChipShape::Heartbeat,
+        msg!(context: "what a sign looks like", "Dot"),
+        "",
+        msg!("“I am alive.” If none arrives for long, the sender is considered down."),
+    ),
+    (
+        ChipShape::VoteRequest,
+        msg!(context: "what a sign looks like", "Box with a question mark"),
+        "",
+        msg!("“May I lead?”"),
+    ),
+    (
+        ChipShape::Vote,
+        msg!(context: "what a sign looks like", "Box with a tick"),
+        "",
+        msg!("“You may.”"),
+    ),
+    (
+        ChipShape::Appoint,
+        msg!(context: "what a sign looks like", "Box with a crown"),
+        "",
+        msg!("“Lead!”: the failover manager, or whoever counted the votes, appoints a replica."),
+    ),
+    (
+        ChipShape::Hint,
+        msg!(context: "what a sign looks like", "Value in a box"),
+        "$40",
+        msg!("A hint: kept for a replica that can’t be reached."),
+    ),
+    (
+        ChipShape::Handoff,
+        msg!(context: "what a sign looks like", "Value in a box with an outline"),
+        "$40",
+        msg!("The hint, handed over once the replica is back."),
+    ),
+    (
+        ChipShape::Repair,
+        msg!(context: "what a sign looks like", "Coloured oval with a word"),
+        msg!(context: "on a message", "repair"),
+        msg!("A repair: a value that a copy misses."),
+    ),
+    (
+        ChipShape::Snapshot,
+        msg!(context: "what a sign looks like", "Stack of squares"),
+        msg!(context: "on a message", "all"),
+        msg!("A snapshot: all data at once."),
+    ),
+];
+
+/// One line of the legend.
+#[derive(Clone, Debug, PartialEq)]
+pub struct LegendRow {
+    /// The message as it would be on the stage, with a chip of [`CHIP_RADIUS`].
+    pub flight: Flight,
+    /// What it looks like, for those who can't see it.
+    pub looks: &'static str,
+    /// What it means.
+    pub words: &'static str,
+}
+
+/// The legend.
+pub fn legend() -> Vec<LegendRow> {
+    let row =
+        |(shape, looks, text, words): &(ChipShape, &'static str, &str, &'static str)| LegendRow {
+            flight: flight(*shape, tr_in("on a message", text)),
+            looks: tr_in("what a sign looks like", looks),
+            words: tr(words),
+        };
+    ROWS.iter().map(row).collect()
+}
+
+fn flight(shape: ChipShape, text: &str) -> Flight {
+    let (half_width, half_height) = half_size(shape, text, CHIP_RADIUS, TEXT_SIZE);
+    let (here, place) = (Point::default(), Place::Node(NodeId(0)));
+    let write = (shape != ChipShape::NoOp).then_some(WRITE);
+    Flight {
+        seq: Seq(0),
+        from: place,
+        to: place,
+        curve: Curve {
+            from: here,
+            bend: here,
+            to: here,
+        },
+        trip: Trip {
+            sent_us: 0,
+            flight_us: 1,
+            ends_us: 1,
+            end: TripEnd::Arrives,
+            holds: Vec::new(),
+        },
+        shape,
+        write,
+        hue: write.map(Hue::of),
+        tone: tone(shape, false),
+        more: 0,
+        text: text.to_owned(),
+        text_size: TEXT_SIZE,
+        half_width,
+        half_height,
+        is_dot: false,
+        bad: false,
+        aria: String::new(),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn each_shape_is_told_once_and_drawn() {
+        let rows = legend();
+        for (i, row) in rows.iter().enumerate() {
+            assert!(!row.flight.shapes(CHIP_RADIUS).is_empty());
+            assert!(
+                rows[..i]
+                    .iter()
+                    .all(|other| other.flight.shape != row.flight.shape)
+            );
+        }
+    }
+}

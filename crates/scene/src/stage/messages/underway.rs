@@ -1,0 +1,65 @@
+//! Each message on the wire in words, for visitors who want to drop or delay one.
+
+use narration::Wording;
+use narration::phrases::events::describe_message;
+use narration::quantity::duration;
+use replication::primitives::ids::Place;
+use replication::run::Run;
+use replication::trace::{MessageKind, Seq};
+use run_index::{Moment, Trip, TripEnd, is_chatter};
+use text::tr;
+
+use crate::index::SceneIndex;
+
+/// A message on the wire.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Underway {
+    /// The record of its sending.
+    pub seq: Seq,
+    /// The sender.
+    pub from: Place,
+    /// The receiver.
+    pub to: Place,
+    /// Its kind.
+    pub kind: MessageKind,
+    /// Whether it is one of those that are exchanged all the time.
+    pub chatter: bool,
+    /// "The message with #3 from L to F2 is due in 120 ms."
+    pub says: String,
+}
+
+/// The messages on the wire at the run's cursor, the oldest first. Messages that wait at a paused replica have
+/// already arrived.
+pub fn underway(run: &dyn Run, index: &SceneIndex) -> Vec<Underway> {
+    let moment = Moment::new(run, index);
+    let asks = moment.polls_lag();
+    let underway = |seq: &Seq| {
+        let (sending, message) = moment.message(*seq)?;
+        let trip = Trip::of(&moment, sending, &message);
+        let left_us = trip
+            .ends_us
+            .checked_sub(moment.now_us)
+            .filter(|us| *us > 0)?;
+        let (what, from, to) = (
+            describe_message(&moment, &message),
+            moment.place_name(message.from),
+            moment.place_name(message.to),
+        );
+        let says = match trip.end {
+            TripEnd::Lost => tr!("{what} from {from} to {to} is on the wire, and will be lost."),
+            _ => tr!(
+                "{what} from {from} to {to} is due in {time}.",
+                time = duration(left_us)
+            ),
+        };
+        Some(Underway {
+            seq: *seq,
+            from: message.from,
+            to: message.to,
+            kind: message.kind,
+            chatter: is_chatter(message.kind, asks),
+            says,
+        })
+    };
+    moment.in_flight().iter().filter_map(underway).collect()
+}

@@ -1,0 +1,178 @@
+//! The file of a language, as it is written: English texts, each with its translation.
+
+use serde_json::{Map, Value as Json, json};
+
+use super::plural::ENGLISH_PLURAL;
+use crate::lenient_json::to_strict;
+use crate::phrase::cut;
+
+/// The size of the largest catalogue.
+pub const BYTES_MAX: usize = 4 << 20;
+/// The version of the format. Version 1 has neither contexts nor plural forms.
+pub const VERSION: u64 = 2;
+/// The fields of version 2. Version 1 has the first three.
+const FIELDS: [&str; 5] = ["version", "note", "texts", "plural", "contexts"];
+
+/// A catalogue whose translations have not been checked yet.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct CatalogueFile {
+    /// The version of its format.
+    pub version: u64,
+    /// For people, such as who has translated it.
+    pub note: String,
+    /// Its rule for plural forms.
+    pub plural: String,
+    /// In the order of the file.
+    pub entries: Vec<CatalogueEntry>,
+}
+
+/// A text with its translation.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct CatalogueEntry {
+    /// What tells it from the same English in another meaning. Most texts have an empty one.
+    pub context: String,
+    /// The English text. For a text with a count, that is the plural.
+    pub english: String,
+    /// One translation, or one for each plural form.
+    pub forms: Vec<String>,
+}
+
+impl CatalogueEntry {
+    /// Its place, for an error.
+    pub fn place(&self) -> String {
+        let english = cut(&self.english, 80);
+        match cut(&self.context, 40) {
+            context if context.is_empty() => format!("the translation of “{english}”"),
+            context => format!("the translation of “{english}” in the context “{context}”"),
+        }
+    }
+}
+
+impl CatalogueFile {
+    /// Reads a file. Its JSON may have comments and the like, as that of a scenario.
+    ///
+    /// # Errors
+    /// The error names the place, its value and what is allowed.
+    pub fn read(file: &[u8]) -> Result<Self, String> {
+        if file.len() > BYTES_MAX {
+            return Err("it is too large, and at most 4 MiB are allowed".to_owned());
+        }
+        let text = crate::file::text(file).map_err(|why| why.said("a catalogue is JSON"))?;
+        // Strict JSON need not be rewritten first.
+        let file: Json = serde_json::from_str(&text).or_else(|_| {
+            let json = to_strict(&text, "").map_err(|why| why.to_string())?;
+            serde_json::from_str(&json).map_err(|why| format!("it is not JSON: {why}"))
+        })?;
+        let (version, known) = match file["version"].as_u64() {
+            Some(1) => (1, &FIELDS[..3]),
+            Some(VERSION) => (VERSION, &FIELDS[..]),
+            _ => return Err(wrong("“version”", &file["version"], "1 or 2")),
+        };
+        let mut fields = file.as_object().into_iter().flat_map(Map::keys);
+        if let Some(field) = fields.find(|field| !known.contains(&field.as_str())) {
+            let (field, known) = (cut(field, 40), known.join(", "));
+            return Err(format!(
+                "it has a field “{field}”, and version {version} allows only these: {known}"
+            ));
+        }
+        let plural = match &file["plural"] {
+            Json::Null => ENGLISH_PLURAL,
+            Json::String(rule) => rule,
+            other => return Err(wrong("“plural”", other, "a text")),
+        };
+        let mut entries = entries_of("", &file["texts"])?;
+        match &file["contexts"] {
+            Json::Null => {}
+            Json::Object(contexts) => {
+                for (context, texts) in contexts {
+                    entries.extend(entries_of(context, texts)?);
+                }
+            }
+            other => return Err(wrong("“contexts”", other, "an object")),
+        }
+        Ok(CatalogueFile {
+            version,
+            note: file["note"].as_str().unwrap_or_default().to_owned(),
+            plural: plural.to_owned(),
+            entries,
+        })
+    }
+
+    /// The file in today's version, with a line for each text.
+    pub fn json(&self) -> String {
+        let mut contexts = vec![""];
+        for entry in &self.entries {
+            if !contexts.contains(&&*entry.context) {
+                contexts.push(&entry.context);
+            }
+        }
+        let object = |lines: Vec<String>, indent: &str| {
+            if lines.is_empty() {
+                "{}".to_owned()
+            } else {
+                format!(
+                    "{{\n{indent}  {}\n{indent}}}",
+                    lines.join(&format!(",\n{indent}  "))
+                )
+            }
+        };
+        let texts = |context: &str, indent| {
+            let entries = self.entries.iter().filter(|it| it.context == context);
+            let lines = entries.map(|entry| {
+                let forms = Vec::from_iter(entry.forms.iter().map(|it| json!(it).to_string()));
+                match &forms[..] {
+                    [only] => format!("{}: {only}", json!(entry.english)),
+                    forms => format!("{}: [{}]", json!(entry.english), forms.join(", ")),
+                }
+            });
+            object(lines.collect(), indent)
+        };
+        let others = contexts[1..].iter();
+        let others =
+            others.map(|context| format!("{}: {}", json!(context), texts(context, "    ")));
+        let fields = vec![
+            format!("\"version\": {VERSION}"),
+            format!("\"note\": {}", json!(self.note)),
+            format!("\"plural\": {}", json!(self.plural)),
+            format!("\"texts\": {}", texts("", "  ")),
+            format!("\"contexts\": {}", object(others.collect(), "  ")),
+        ];
+        object(fields, "") + "\n"
+    }
+}
+
+fn entries_of(context: &str, texts: &Json) -> Result<Vec<CatalogueEntry>, String> {
+    let Some(texts) = texts.as_object() else {
+        let place = match context {
+            "" => "“texts”".to_owned(),
+            context => format!("the context “{}”", cut(context, 40)),
+        };
+        return Err(wrong(
+            &place,
+            texts,
+            "an object of English texts, each with its translation,",
+        ));
+    };
+    let entry = |(english, translation): (&String, &Json)| {
+        let mut entry = CatalogueEntry {
+            context: context.to_owned(),
+            english: english.clone(),
+            forms: Vec::new(),
+        };
+        let forms = translation.as_array();
+        for form in forms.map_or(std::slice::from_ref(translation), Vec::as_slice) {
+            let allowed = "a text, or a list of plural forms,";
+            let form = form
+                .as_str()
+                .ok_or_else(|| wrong(&entry.place(), translation, allowed))?;
+            entry.forms.push(form.to_owned());
+        }
+        Ok(entry)
+    };
+    texts.iter().map(entry).collect()
+}
+
+fn wrong(place: &str, value: &Json, allowed: &str) -> String {
+    let value = cut(&value.to_string(), 40);
+    format!("{place} is {value}, and only {allowed} is allowed")
+}
