@@ -1,5 +1,5 @@
 //! Finds the episode of a round (a scenario that the playground generates): the part of the run that is played, from the start
-//! of a write to its result.
+//! of a write to its result. A round has built-in operations, and the user can add more, or add faults.
 //!
 //! The episode is derived from the run alone, so a shared URL shows the same episode as the clicks that led to it.
 
@@ -21,7 +21,7 @@ pub const ALICE: ClientId = ClientId(0);
 pub const BOB: ClientId = ClientId(1);
 /// The third client, who only reads.
 pub const CAROL: ClientId = ClientId(2);
-/// Bob's payment in [`PlaygroundScene::TwoPay`]: it is numbered like the user's actions, but the situation adds it.
+/// Bob's write in [`PlaygroundScene::TwoPay`]. It is built in, although it is numbered like an operation that the user adds.
 pub const SECOND_PAYMENT: OpId = OpId {
     client: BOB,
     number: OpId::SCRIPTED,
@@ -47,7 +47,7 @@ pub struct Episode {
 /// The write of an episode, and the reads after it.
 struct EpisodeOperations {
     write: OpId,
-    /// The read that the round has by itself.
+    /// The round's own read after the write.
     built_in_read: Option<OpId>,
     /// The last read that the user has added.
     user_read: Option<OpId>,
@@ -65,7 +65,7 @@ struct FinishedRead {
 }
 
 impl Episode {
-    /// The episode of `run`. `None` for a story, for live traffic, and until the run is fully simulated.
+    /// The episode of `run`. `None` for a story (a hand-written scenario), for live traffic, and until the run is fully simulated.
     pub fn of(run: &dyn Run) -> Option<Episode> {
         let scene = Episode::scene_of(run.scenario())?;
         let (_, run_end) = run.ended()?;
@@ -76,12 +76,12 @@ impl Episode {
             // The failed write is the result, so the built-in read does not matter.
             operations.built_in_read = None;
         }
-        let finish = |op: OpId| {
+        let finished_read = |op: OpId| {
             let end = FinishedOperation::of(run, op)?.end;
             Some(FinishedRead { op, end })
         };
-        let built_in_read = operations.built_in_read.and_then(finish);
-        let user_read = operations.user_read.and_then(finish);
+        let built_in_read = operations.built_in_read.and_then(finished_read);
+        let user_read = operations.user_read.and_then(finished_read);
         let last_read = later_read(built_in_read, user_read);
         // Another client's read, added by the user, can't violate the promise that the round tests.
         let writers_read = user_read.filter(|read| read.op.client == write.client);
@@ -170,10 +170,10 @@ fn episode_operations(run: &dyn Run, scene: PlaygroundScene) -> Option<EpisodeOp
         PlaygroundScene::TwoReads => (BOB, 1),
         _ => (ALICE, 0),
     };
-    let mut built_in = invocations(run).filter(|step| !is_added_action(step.op));
-    let write = built_in.find(|step| step.is_write && step.op.client == ALICE)?;
+    let mut built_in = invocations(run).filter(|invocation| !is_added_action(invocation.op));
+    let write = built_in.find(|invocation| invocation.is_write && invocation.op.client == ALICE)?;
     let read = built_in
-        .filter(|step| !step.is_write && step.op.client == reader)
+        .filter(|invocation| !invocation.is_write && invocation.op.client == reader)
         .nth(reads_to_skip);
     let mut operations = EpisodeOperations {
         write: write.op,
@@ -184,18 +184,17 @@ fn episode_operations(run: &dyn Run, scene: PlaygroundScene) -> Option<EpisodeOp
         return Some(operations);
     }
     let is_second_payment = |op| scene == PlaygroundScene::TwoPay && op == SECOND_PAYMENT;
-    for step in
-        invocations(run).filter(|step| is_added_action(step.op) && !is_second_payment(step.op))
-    {
-        if step.is_write {
+    let is_by_user = |op| is_added_action(op) && !is_second_payment(op);
+    for invocation in invocations(run).filter(|invocation| is_by_user(invocation.op)) {
+        if invocation.is_write {
             // A write by the user starts a new episode, to which earlier reads don't belong.
             operations = EpisodeOperations {
-                write: step.op,
+                write: invocation.op,
                 built_in_read: None,
                 user_read: None,
             };
         } else {
-            operations.user_read = Some(step.op);
+            operations.user_read = Some(invocation.op);
         }
     }
     Some(operations)
@@ -207,8 +206,8 @@ fn is_added_action(op: OpId) -> bool {
     op.number >= OpId::SCRIPTED
 }
 
-fn later_read(one: Option<FinishedRead>, other: Option<FinishedRead>) -> Option<FinishedRead> {
-    one.into_iter().chain(other).max_by_key(|read| read.end)
+fn later_read(a: Option<FinishedRead>, b: Option<FinishedRead>) -> Option<FinishedRead> {
+    a.into_iter().chain(b).max_by_key(|read| read.end)
 }
 
 /// The operations that are invoked in the visible part of the round, in order.

@@ -1,7 +1,7 @@
 //! Playback of a run, without browser APIs: the clock that moves the cursor, where it stops, and when components render.
 //!
 //! Three kinds of time appear here:
-//! - *Simulated time* is the run's own. The cursor is the position of playback in it.
+//! - *Simulated time* is the run's own. The *cursor* is the position of playback in it.
 //! - *Screen time* is how long playback takes at 1×. [`scene::timeline::Pacing`] gives important moments more of it.
 //! - *Wall time* is the browser's. Only [`clock::Clock`] turns it into movement of the cursor.
 

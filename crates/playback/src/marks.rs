@@ -63,13 +63,18 @@ pub struct Mark {
 /// The marks of the run, and of the second run if two are compared. `forks` has the time and name of each branch, and is
 /// used only for a single run.
 ///
-/// Unless `violations` is set, promises that the story is not about get no marks, because nothing would explain them.
-pub fn marks(simulation: &Simulation, forks: Vec<(SimTime, &str)>, violations: bool) -> Vec<Mark> {
+/// Unless `shows_all_violations` is set, promises that the story is not about get no marks, because nothing would explain them.
+pub fn marks(
+    simulation: &Simulation,
+    forks: Vec<(SimTime, &str)>,
+    shows_all_violations: bool,
+) -> Vec<Mark> {
     let mut marks = Vec::new();
-    for (run_index, markers) in simulation.markers().iter().enumerate() {
+    for (index, markers) in simulation.markers().iter().enumerate() {
+        let is_second_run = index > 0;
         for marker in markers.iter() {
-            if violations || is_relevant(simulation, marker) {
-                marks.push(mark_for(simulation, marker, run_index > 0));
+            if shows_all_violations || is_relevant(simulation, marker) {
+                marks.push(mark_for(simulation, marker, is_second_run));
             }
         }
     }

@@ -22,7 +22,7 @@ const BUSY_WINDOW_MS: f64 = 2_000.0;
 /// for messages to wait.
 pub fn next_stage_change(simulation: &Simulation, clock: &Clock) -> Option<SimTime> {
     if simulation.is_live_traffic() {
-        // Live traffic repaints its picture in every frame, so only the next change of its cards or headline needs a render.
+        // The playground's live traffic is repainted in every frame, so only a change of its cards or headline needs a render.
         return simulation.with(scene::traffic::next_news);
     }
     let first = change_after(simulation, simulation.now())?;
@@ -64,8 +64,7 @@ fn change_after(simulation: &Simulation, after: SimTime) -> Option<SimTime> {
 
 /// Whether playback slows down to show the message that this record sent. Heartbeats, for example, are not shown that way.
 fn is_animated(run: &dyn Run, sent: Seq) -> bool {
-    let flight_us = hop_us(&run.records()[sent.index()], run.scenario());
-    flight_us.is_some()
+    hop_us(&run.records()[sent.index()], run.scenario()).is_some()
 }
 
 #[cfg(test)]

@@ -1,4 +1,4 @@
-//! Whether a run plays, and why it has stopped.
+//! The state of playback: whether the cursor (the playback position) moves through a run, and why it has stopped.
 
 use replication::primitives::time::SimTime;
 
@@ -9,12 +9,12 @@ pub enum Playback {
     Paused(Option<StopReason>),
     /// Playing, up to the next stop.
     Playing {
-        /// The revision of the page's state at which playback began. It tells a restart from uninterrupted playback.
+        /// The revision of the page's state at which playback began, to tell a restart from uninterrupted playback.
         revision: u32,
         /// The latest time at which playback stops.
         until: Option<SimTime>,
     },
-    /// Waiting at a replayed violation for as long as its caption takes to read. Live traffic then resumes by itself.
+    /// Paused at a replayed violation for as long as its caption takes to read. The playground's live traffic then resumes.
     AfterReplay,
 }
 

@@ -1,7 +1,7 @@
 //! Looks up violations of promises (consistency guarantees) by time and by relevance, in the simulated part of a run.
 //!
 //! A violation is identified by its index in [`Run::violations`], which is sorted by time. It is on topic if the run's
-//! story is about its promise: see [`run_index::is_about`]. The cursor is the playback position.
+//! story is about its promise: see [`run_index::is_relevant`]. The cursor is the playback position.
 
 use replication::primitives::time::SimTime;
 use replication::promise::Violation;
@@ -33,8 +33,8 @@ pub fn most_relevant_violation(run: &dyn Run, at: SimTime) -> Option<usize> {
     })
 }
 
-/// The violation to highlight automatically: the most relevant on-topic one at the cursor. At the end of an [`Episode`],
-/// falls back to an earlier violation in it that lost a write.
+/// The violation to highlight automatically: the most relevant on-topic one at the cursor. At the end of an [`Episode`]
+/// (the played part of a playground run), falls back to an earlier violation in it that lost a write.
 pub fn violation_at_cursor(run: &dyn Run) -> Option<usize> {
     if let Some(index) = violation_at(run, run.now()) {
         return Some(index);
@@ -88,7 +88,7 @@ pub struct Adjacent<T> {
 pub fn adjacent_violations(run: &dyn Run, index: usize) -> Adjacent<usize> {
     let violations = run.violations();
     let is_same_promise = |other: &usize| {
-        violations[*other].promise == violations[index].promise && has_picture(run, *other)
+        violations[*other].promise == violations[index].promise && is_displayed(run, *other)
     };
     let previous = (0..index).rfind(is_same_promise);
     let next = (index + 1..violations.len()).find(is_same_promise);
@@ -98,16 +98,14 @@ pub fn adjacent_violations(run: &dyn Run, index: usize) -> Adjacent<usize> {
 /// The time of the first violation after `after`.
 pub fn next_violation_time(run: &dyn Run, after: SimTime) -> Option<SimTime> {
     let mut later = violation_count_until(run, after)..run.violations().len();
-    Some(violation_time(
-        run,
-        later.find(|index| has_picture(run, *index))?,
-    ))
+    let next = later.find(|index| is_displayed(run, *index))?;
+    Some(violation_time(run, next))
 }
 
 /// The time of the last violation before `before`.
 pub fn previous_violation_time(run: &dyn Run, before: SimTime) -> Option<SimTime> {
     let previous =
-        (0..violation_count_before(run, before)).rfind(|index| has_picture(run, *index))?;
+        (0..violation_count_before(run, before)).rfind(|index| is_displayed(run, *index))?;
     Some(violation_time(run, previous))
 }
 
@@ -120,11 +118,11 @@ fn violation_count_before(run: &dyn Run, at: SimTime) -> usize {
 }
 
 fn is_on_topic(run: &dyn Run, index: usize) -> bool {
-    run_index::is_relevant(run, run.violations()[index].promise) && has_picture(run, index)
+    run_index::is_relevant(run, run.violations()[index].promise) && is_displayed(run, index)
 }
 
-/// Live traffic draws only some violations.
-fn has_picture(run: &dyn Run, index: usize) -> bool {
+/// Whether the user can see a violation. The playground's view of live traffic shows only some.
+fn is_displayed(run: &dyn Run, index: usize) -> bool {
     DisplayOptions::of(run.scenario()).subject != Subject::Traffic
         || traffic::is_drawn(run, &run.violations()[index])
 }

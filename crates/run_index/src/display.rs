@@ -1,4 +1,7 @@
-//! What to draw. All other modules read these options, and don't know what kind of run they show.
+//! Display options: what viewers are shown of a run. Other code reads these options instead of asking what kind of run it is.
+//!
+//! There are four presets: a *story* (a hand-written scenario), a *film* (one payment in the playground), the playground's
+//! *live traffic*, and a puzzle *board*. The *stage* is the animated view of clients and replicas.
 
 use replication::primitives::ids::{ClientId, NodeId, Place};
 use replication::promise::Promise;
@@ -6,61 +9,61 @@ use replication::scenario::{
     Does, Intervention, PlaygroundScene, ProtocolKind, Scenario, Target, Targets,
 };
 
-/// What the scene of a run has, and what it leaves out.
+/// What is shown of a run, and what is left out.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct DisplayOptions {
     /// What the stage shows.
     pub subject: Subject,
-    /// Marks on stale values, lost writes and their victims.
+    /// Whether stale values, lost writes and the affected clients are marked.
     pub verdicts: bool,
-    /// The promises that are shown. With `None`, they follow from what the scenario expects.
+    /// The promises (consistency guarantees) that are shown. With `None`, they follow from what the scenario expects.
     pub promises: Option<&'static [Promise]>,
-    /// How values are written.
+    /// How values are formatted.
     pub values: Values,
-    /// Which messages are drawn.
-    pub messages: Messages,
-    /// Which notes stand beside nodes, people and links.
+    /// Which messages are shown.
+    pub messages: MessageFilter,
+    /// Which notes appear beside nodes, clients and links.
     pub notes: Notes,
-    /// When the cells of a log are drawn, unless the scenario says so.
+    /// When the entries of logs are shown, unless the scenario decides that.
     pub logs: Logs,
-    /// The victim of the selected violation keeps its screen after that moment.
+    /// Whether the client that the selected violation affects keeps showing that request afterwards.
     pub lasting_harm: bool,
-    /// What a failover leaves behind: the old leader's crown, its wiped value, undelivered and discarded writes, and cut wires.
+    /// Whether a failover's effects stay visible: the old leader, its wiped value, undelivered and discarded writes, and cut links.
     pub failover_traces: bool,
-    /// The steps of a failover are drawn, and each gets time to be read.
+    /// Whether a failover is shown step by step, with time to read each step.
     pub failover_steps: bool,
-    /// With [`Self::verdicts`], a stale value is amber instead of having the colour of its version.
+    /// With [`Self::verdicts`]: whether a stale value is marked as stale, instead of showing which version it is.
     pub amber_stale: bool,
-    /// The time line and the diagram also have what happens before [`crate::film::ROUND_START`].
-    pub set_up: bool,
-    /// People who have neither steps nor entries in the script are shown too.
-    pub bystanders: bool,
-    /// A writer's screen says how long it has waited.
+    /// Whether the timeline and the diagram include the time before [`ROUND_START`](crate::ROUND_START).
+    pub(crate) shows_setup: bool,
+    /// Whether clients are shown that have no steps, and that the script does not mention.
+    shows_unused_clients: bool,
+    /// Whether a writing client shows how long it has waited.
     pub stopwatch: bool,
-    /// The bars of W and R.
+    /// Whether the write and read quorums, W and R, are shown as bars.
     pub quorum_bars: bool,
-    /// Copies are called "Leader" and "Follower 1", where there is room.
+    /// Whether replicas are called "Leader" and "Follower 1" where that fits, instead of "L" and "F1".
     pub role_names: bool,
-    /// People who have done nothing yet are drawn as idle.
+    /// Whether clients that have done nothing yet are shown as idle.
     pub idle_people: bool,
-    /// The layout uses the corners of the stage, so that few actors can be large.
+    /// Whether the layout uses the corners of the stage, so that a few nodes and clients can be large.
     pub fills_corners: bool,
-    /// The layout reaches the edges of the stage, so that messages have long wires to wait on.
+    /// Whether the layout reaches the edges of the stage, so that links are long enough for waiting messages.
     pub long_wires: bool,
-    /// Time runs at one speed, and stops for nothing.
+    /// Whether playback has a constant speed, and never pauses by itself.
     pub steady_clock: bool,
 }
 
-/// What a stage shows.
+/// What the stage shows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Subject {
-    /// Each person's latest request: its progress on their screen, its path, and its harm in the headline. Colour is the version.
+    /// Each client's latest request: its progress, its path, and any violation.
     Requests,
-    /// The last seconds of many requests, as a space-time diagram that scrolls: see [`scene::traffic`].
+    /// The last seconds of many requests, as a space-time diagram that scrolls.
     Traffic,
 }
 
-/// How values are written.
+/// How values are formatted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Values {
     /// As "balance: $40".
@@ -71,28 +74,28 @@ pub enum Values {
     Posts,
 }
 
-/// Which messages are drawn.
+/// Which messages are shown.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Messages {
-    /// All of them.
+pub enum MessageFilter {
+    /// Every message.
     All,
-    /// Not the search for a leader, or a new leader's attempts to reach the old one.
+    /// All except a client's search for the leader, and a new leader's attempts to reach the old one.
     WithoutLeaderSearch,
 }
 
-/// Which notes stand beside nodes, people and links.
+/// Which notes appear beside nodes, clients and links.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Notes {
-    /// All of them.
+    /// Every note.
     All,
     /// No epochs, only timers that decide the result, and votes only in the steps of a failover.
     Essential,
 }
 
-/// When the cells of a log are drawn.
+/// When the entries of logs are shown.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Logs {
-    /// Once an election of Raft compares them.
+    /// Once a Raft election compares the logs.
     ForElections,
     /// If there are several keys, to show the order of their writes.
     ForSeveralKeys,
@@ -104,15 +107,15 @@ impl DisplayOptions {
         verdicts: true,
         promises: None,
         values: Values::WithKeys,
-        messages: Messages::All,
+        messages: MessageFilter::All,
         notes: Notes::All,
         logs: Logs::ForElections,
         lasting_harm: false,
         failover_traces: false,
         failover_steps: false,
         amber_stale: false,
-        set_up: true,
-        bystanders: true,
+        shows_setup: true,
+        shows_unused_clients: true,
         stopwatch: false,
         quorum_bars: true,
         role_names: true,
@@ -131,15 +134,15 @@ impl DisplayOptions {
             Promise::NoSilentOverwrite,
         ]),
         values: Values::Bare,
-        messages: Messages::WithoutLeaderSearch,
+        messages: MessageFilter::WithoutLeaderSearch,
         notes: Notes::Essential,
         logs: Logs::ForSeveralKeys,
         lasting_harm: true,
         failover_traces: true,
         failover_steps: true,
         amber_stale: true,
-        set_up: false,
-        bystanders: false,
+        shows_setup: false,
+        shows_unused_clients: false,
         stopwatch: true,
         fills_corners: true,
         ..Self::STORY
@@ -149,13 +152,13 @@ impl DisplayOptions {
         subject: Subject::Traffic,
         values: Values::Posts,
         failover_steps: false,
-        set_up: true,
-        bystanders: true,
+        shows_setup: true,
+        shows_unused_clients: true,
         steady_clock: true,
         ..Self::FILM
     };
 
-    /// A puzzle. The bars would give its answer away, its buttons use the short names, and its people wait for the player.
+    /// For a puzzle. Quorum bars would give the answer away, the buttons use the short names, and the clients wait for the player.
     pub const BOARD: Self = DisplayOptions {
         logs: Logs::ForSeveralKeys,
         quorum_bars: false,
@@ -165,11 +168,11 @@ impl DisplayOptions {
         ..Self::STORY
     };
 
-    /// The options that a scenario asks for in its field `playground`. So a saved round looks the same in every front end.
+    /// The options that follow from a scenario's field `playground`, so that a saved run looks the same in every front end.
     pub fn of(scenario: &Scenario) -> Self {
         match PlaygroundScene::of(scenario) {
             None => Self::STORY,
-            Some(PlaygroundScene::Live) if has_traffic_cast(scenario) => Self::TRAFFIC,
+            Some(PlaygroundScene::Live) if fits_traffic_view(scenario) => Self::TRAFFIC,
             Some(PlaygroundScene::Live) => DisplayOptions {
                 subject: Subject::Requests,
                 ..Self::TRAFFIC
@@ -178,44 +181,47 @@ impl DisplayOptions {
         }
     }
 
-    /// The same with or without [`Self::verdicts`]. An exam has none.
+    /// Turns [`Self::verdicts`] on or off. An exam has none.
     #[must_use]
     pub fn with_verdicts(self, verdicts: bool) -> Self {
         DisplayOptions { verdicts, ..self }
     }
 }
 
-/// Whether the picture of live traffic has room for everybody. A saved round may have been edited.
-fn has_traffic_cast(scenario: &Scenario) -> bool {
+/// Whether the view of live traffic has space for all clients and keys. A saved scenario may have been edited to have more.
+fn fits_traffic_view(scenario: &Scenario) -> bool {
     scenario.clients.len() <= 3 && scenario.structure.keys <= 2
 }
 
 /// How many of a scenario's clients are shown. Only the last ones can be left out, so that the others keep their numbers.
-pub fn visible_client_count(scenario: &Scenario, shows: DisplayOptions) -> usize {
+pub fn visible_client_count(scenario: &Scenario, display: DisplayOptions) -> usize {
     let mut count = scenario.clients.len();
-    while !shows.bystanders && count > 1 && !has_part(scenario, ClientId(count as u8 - 1)) {
+    while !display.shows_unused_clients
+        && count > 1
+        && !is_used(scenario, ClientId(count as u8 - 1))
+    {
         count -= 1;
     }
     count
 }
 
 /// Whether a client has steps, or the script names it.
-fn has_part(scenario: &Scenario, client: ClientId) -> bool {
-    let is_among = |targets: &Targets| targets.places.contains(Place::Client(client));
-    let does = &scenario.clients[usize::from(client.0)].does;
-    !matches!(does, Does::Steps(steps) if steps.is_empty())
+fn is_used(scenario: &Scenario, client: ClientId) -> bool {
+    let includes_client = |targets: &Targets| targets.places.contains(Place::Client(client));
+    let workload = &scenario.clients[usize::from(client.0)].does;
+    !matches!(workload, Does::Steps(steps) if steps.is_empty())
         || scenario.script.iter().any(|entry| match &entry.does {
             Intervention::Do { client: actor, .. } => *actor == client,
             Intervention::Cut { from, to, .. } | Intervention::Slow { from, to, .. } => {
-                is_among(from) || to.as_ref().is_some_and(is_among)
+                includes_client(from) || to.as_ref().is_some_and(includes_client)
             }
             _ => false,
         })
 }
 
-/// Whether the copies are a leader and its followers, and the author has given them no other names.
+/// Whether the replicas are a single leader and its followers, with the default names "L", "F1", "F2" and so on.
 pub fn has_default_names(scenario: &Scenario) -> bool {
-    let is_usual = |NodeId(node)| {
+    let has_default_name = |NodeId(node)| {
         let name = &scenario.names.nodes[usize::from(node)];
         match name.strip_prefix('F') {
             Some(number) => node > 0 && number.parse() == Ok(node),
@@ -223,36 +229,42 @@ pub fn has_default_names(scenario: &Scenario) -> bool {
         }
     };
     let structure = &scenario.structure;
-    structure.kind == ProtocolKind::SingleLeader && structure.replicas().all(is_usual)
+    structure.kind == ProtocolKind::SingleLeader && structure.replicas().all(has_default_name)
 }
 
-/// Whether the stage draws a proxy.
+/// Whether the stage shows the proxy: only if there are several regions, or a fault in the script involves it.
 ///
-/// A proxy that only passes requests on adds nothing, and is left out. Then its messages travel between the people and
-/// the copies, and the hops between a client and the proxy are not shown.
+/// A proxy that only forwards requests adds nothing, and is left out. Then its messages appear to travel between the clients
+/// and the replicas, and those between a client and the proxy are hidden.
 pub fn draws_proxy(scenario: &Scenario) -> bool {
-    let Some(proxy) = scenario
-        .structure
-        .proxy()
-        .filter(|_| !scenario.clients_coordinate())
-    else {
+    let Some(proxy) = real_proxy(scenario) else {
         return false;
     };
-    let is_it = |node: &Target| matches!(node, Target::Node(NodeId(id)) if *id == proxy.0);
-    let has_client = |of: &Targets| of.places.clients != 0;
-    let is_near = |of: &Targets| has_client(of) || of.places.contains(Place::Node(proxy));
-    let shows_it = |does: &Intervention| match does {
+    let has_client = |targets: &Targets| targets.places.clients != 0;
+    let has_client_or_proxy =
+        |targets: &Targets| has_client(targets) || targets.places.contains(Place::Node(proxy));
+    let involves_proxy = |intervention: &Intervention| match intervention {
         Intervention::Crash { node, .. }
         | Intervention::Pause(node)
-        | Intervention::Skew { node, .. } => is_it(node),
+        | Intervention::Skew { node, .. } => matches!(node, Target::Node(id) if *id == proxy),
         Intervention::Cut { from, to, .. } | Intervention::Slow { from, to, .. } => {
-            is_near(from) || to.as_ref().is_some_and(is_near)
+            has_client_or_proxy(from) || to.as_ref().is_some_and(has_client_or_proxy)
         }
-        // A message between the proxy and a copy can be seen without the proxy.
+        // A message between the proxy and a replica is visible without the proxy.
         Intervention::Drop(which) | Intervention::Delay { which, .. } => {
             has_client(&which.from) || has_client(&which.to)
         }
         _ => false,
     };
-    scenario.names.regions.len() > 1 || scenario.script.iter().any(|entry| shows_it(&entry.does))
+    scenario.names.regions.len() > 1
+        || scenario
+            .script
+            .iter()
+            .any(|entry| involves_proxy(&entry.does))
+}
+
+/// The proxy, unless it is virtual and only stands for clients that coordinate their own requests.
+pub(crate) fn real_proxy(scenario: &Scenario) -> Option<NodeId> {
+    let proxy = scenario.structure.proxy()?;
+    (!scenario.clients_coordinate()).then_some(proxy)
 }

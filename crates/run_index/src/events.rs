@@ -1,4 +1,5 @@
-//! The records that matter to a viewer: where stepping stops, what changes the cluster, and what a narration can wait for.
+//! The records that matter to a viewer: where single-stepping stops, what changes the cluster, and what a line of a story's
+//! narration can wait for.
 
 use replication::run::Run;
 use replication::scenario::NarrationEvent;
@@ -16,7 +17,7 @@ pub struct EventIndex {
     stops: Vec<Seq>,
     state_changes: Vec<Seq>,
     narration_events: Vec<(NarrationEvent, Seq)>,
-    /// How many of the run's details have been read.
+    /// How many of the run's details have been read. A detail is an event that is logged beside the records.
     detail_count: usize,
 }
 
@@ -75,44 +76,36 @@ impl EventIndex {
     }
 }
 
-/// Whether stepping skips a record: heartbeats, sendings, and everything that the sentence of a later record covers.
-///
-/// `trace` is the whole known trace that has the record.
+/// Whether stepping skips a record of `trace`: heartbeats, the sending of messages, and whatever a later record reports anyway.
 pub fn is_skipped_by_stepping(record: &Record, trace: &[Record]) -> bool {
-    let cause = || record.cause.and_then(|seq| trace.get(seq.index()));
-    let cause_is_beat = || {
-        cause()
-            .and_then(Message::of)
-            .is_some_and(|sent| is_chatter(sent.kind, sent.carries.op.is_none()))
-    };
+    let message = || Message::of(trace.get(record.cause?.index())?);
     match record.kind {
-        // A later record covers each of these: the arrival of a message, the persisting of an entry, and what a read
-        // saw.
+        // Other records report these: the message's delivery, the entry's persisting, and the values that the read saw.
         Kind::Sent { .. } | Kind::Appended { .. } => true,
         Kind::Ended { outcome, .. } => outcome == Outcome::Answered,
+        // A delivery is a stop only if it is a reply that counts, and no record of its effect follows.
         Kind::Delivered => {
-            let counts = cause()
-                .and_then(Message::of)
-                .is_some_and(|sent| match sent.kind {
-                    MessageKind::Ack => sent.carries.upto.is_some_and(|upto| upto.index > 0),
-                    MessageKind::Stored
-                    | MessageKind::Vote
-                    | MessageKind::Hinted
-                    | MessageKind::Inspected
-                    | MessageKind::TooStale => true,
-                    _ => false,
-                });
+            let is_counted_reply = message().is_some_and(|reply| match reply.kind {
+                MessageKind::Ack => reply.carries.upto.is_some_and(|upto| upto.index > 0),
+                MessageKind::Stored
+                | MessageKind::Vote
+                | MessageKind::Hinted
+                | MessageKind::Inspected
+                | MessageKind::TooStale => true,
+                _ => false,
+            });
             let next = trace.get(record.seq.index() + 1);
-            let told = next.is_some_and(|next| next.cause == Some(record.seq));
-            !counts || told
+            let has_effect = next.is_some_and(|next| next.cause == Some(record.seq));
+            !is_counted_reply || has_effect
         }
-        Kind::Lost { .. } | Kind::Undelivered => cause_is_beat(),
+        Kind::Lost { .. } | Kind::Undelivered => {
+            message().is_some_and(|lost| is_chatter(lost.kind, lost.carries.op.is_none()))
+        }
         // If a message is held up, those behind it in the same stream are held up at the same moment.
         Kind::Delayed { .. } => {
-            let before = record.seq.0.checked_sub(1);
-            let before = before.and_then(|before| trace.get(before as usize));
-            before.is_some_and(|before| {
-                before.at == record.at && matches!(before.kind, Kind::Delayed { .. })
+            let previous = (record.seq.index().checked_sub(1)).and_then(|index| trace.get(index));
+            previous.is_some_and(|previous| {
+                previous.at == record.at && matches!(previous.kind, Kind::Delayed { .. })
             })
         }
         // The first leader was there from the start.
@@ -172,7 +165,7 @@ fn narration_event(kind: &Kind) -> Option<NarrationEvent> {
             outcome: Outcome::PositionLost,
             ..
         } => Some(NarrationEvent::PositionLost),
-        // This counts when the client hears it. Until then, the picture shows a client that waits.
+        // An acknowledgement counts when it reaches the client, who waits until then.
         Kind::Ended {
             outcome: Outcome::Written { .. },
             ..
@@ -196,6 +189,7 @@ fn narration_event(kind: &Kind) -> Option<NarrationEvent> {
         Kind::Restarted { .. } => Some(NarrationEvent::Restarted),
         Kind::Promoted { epoch, .. } if *epoch > 1 => Some(NarrationEvent::Promoted),
         Kind::FellBack { .. } => Some(NarrationEvent::FellBack),
+        // The in-sync set, a bit set, has shrunk to one member.
         Kind::InSync { members, .. } if members.is_power_of_two() => Some(NarrationEvent::FellBack),
         Kind::Discarded { .. } => Some(NarrationEvent::Discarded),
         _ => None,

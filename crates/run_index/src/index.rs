@@ -1,13 +1,14 @@
 //! The index of a run's trace. It is updated as the trace grows, so each record is read once.
 //!
-//! Every list in it is sorted by [`Seq`](replication::trace::Seq). So a question about the cursor is a binary search, even
-//! if the cursor is in the past.
+//! Every list in it is sorted by [`Seq`](replication::trace::Seq). So a query about the cursor (the playback position) is a
+//! binary search, even if the trace reaches beyond the cursor.
 
 use replication::run::Run;
 use replication::trace::Record;
 
 use crate::events::EventIndex;
 use crate::messages::index::MessageIndex;
+use crate::messages::message::polls_lag;
 use crate::requests::index::RequestIndex;
 use crate::writes::acks::AckIndex;
 use crate::writes::index::WriteIndex;
@@ -40,7 +41,7 @@ impl RunIndex {
             *self = RunIndex::default();
         }
         let scenario = run.scenario();
-        let polls_lag = crate::messages::message::polls_lag(run);
+        let polls_lag = polls_lag(run);
         for record in &records[self.record_count..] {
             self.requests.add(record);
             self.messages.add(record, polls_lag);

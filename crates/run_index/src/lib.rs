@@ -1,9 +1,10 @@
-//! What is true of a run at a moment: who leads, which replica has which write, and how far each request has come.
+//! Queries about a run (one simulation): who leads, which replica has which write, and how far each request has come.
 //!
-//! It makes no sentence and no shape. Every picture and every caption asks here, so they agree.
+//! This crate returns only facts, and no text or shapes. All pictures and captions get their facts here, so they agree.
 //!
-//! Keep a [`RunIndex`] for each run, and call [`RunIndex::update`] after each `seek`. Then [`Moment`] answers questions
-//! about the cursor. Its methods are spread over the folders, by topic. [`timelines`] has the same facts as functions of time.
+//! A run has a *trace* of records, and a *cursor*: the playback position. The trace may reach beyond the cursor.
+//! Keep a [`RunIndex`] for each run, and call [`RunIndex::update`] after each `seek`. Then [`Moment`] answers queries
+//! about the cursor. [`timelines`] has the same facts as functions of time.
 
 #![forbid(unsafe_code)]
 
@@ -13,15 +14,16 @@ mod film;
 mod index;
 mod messages;
 mod moment;
-mod past;
+mod recent;
 mod replicas;
 mod requests;
 pub mod timelines;
+mod vector_clocks;
 mod violations;
 mod writes;
 
 pub use display::{
-    DisplayOptions, Logs, Notes, Subject, Values, draws_proxy, has_default_names,
+    DisplayOptions, Logs, MessageFilter, Notes, Subject, Values, draws_proxy, has_default_names,
     visible_client_count,
 };
 pub use events::{EventIndex, is_skipped_by_stepping};
@@ -30,27 +32,29 @@ pub use index::RunIndex;
 pub use messages::index::MessageIndex;
 pub use messages::message::{Message, is_chatter};
 pub use messages::refusals::Refusal;
-pub use messages::trip::{Delivery, Trip, TripEnd};
+pub use messages::trip::{Delivery, Leg, Trip, TripEnd};
 pub use moment::{LastOp, Moment};
-pub use past::{CAPTION_DELAY_MAX_US, is_cluster_change};
-pub use replicas::behind::Lag;
+pub use recent::{CAPTION_DELAY_MAX_US, is_cluster_change};
+pub use replicas::causal::HeldBack;
 pub use replicas::contents::CopyWrites;
+pub use replicas::durability::UnackedWrite;
 pub use replicas::failover::{
     BEAT_US, FailoverOutcome, FailoverPhase, FailoverStep, WRITER, is_of_election,
 };
 pub use replicas::health::{is_cut, lease_over, notices_crash};
-pub use replicas::leaders::entry_at;
-pub use replicas::leadership::{CopyRole, Leadership, Vacancy};
-pub use requests::clocks::Clocks;
-pub use requests::exchange::RequestProgress;
+pub use replicas::lag::Lag;
+pub use replicas::leaders::{LeaderLog, entry_at};
+pub use replicas::roles::{CopyRole, Leadership, Vacancy};
+pub use requests::ack_quorum::{AckSlot, Acks};
 pub use requests::handovers::SentHandover;
 pub use requests::index::{Lookup, ReadResult, Request, RequestEnd, RequestIndex};
-pub use requests::waits::{AckSlot, Acks};
-pub use violations::focus::{Participants, stale_answers};
-pub use violations::harm::{READ_PROMISES, visible_read_violation};
-pub use violations::subjects::{
+pub use requests::progress::RequestProgress;
+pub use vector_clocks::Clocks;
+pub use violations::participants::{Participants, stale_answers};
+pub use violations::reads::{READ_PROMISES, visible_read_violation};
+pub use violations::relevance::{
     declared_promises, featured_promises, featured_violation, first_relevant_violations,
     first_violation_index, first_violations, is_relevant,
 };
-pub use writes::acks::{AckIndex, Acked};
+pub use writes::acks::{AckFrontier, AckIndex, Acked};
 pub use writes::index::{Appended, WriteFacts, WriteIndex};

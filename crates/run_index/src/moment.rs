@@ -1,6 +1,6 @@
-//! The run at its cursor, with the answers that the stage, sentences and messages all need.
+//! [`Moment`]: a run at its cursor (the playback position), and the basic queries about it.
 //!
-//! More answers are in `leaders` (who leads), `copies` (who has what) and `behind` (how far a replica is behind).
+//! The modules in `replicas`, `requests`, `messages` and `violations` add the methods for their topics.
 
 use std::cell::OnceCell;
 
@@ -11,28 +11,49 @@ use replication::run::{ClientView, NodeView, Run};
 use replication::scenario::{Names, Options, ProtocolKind, Structure};
 use replication::trace::{Action, Kind, MessageKind, Outcome, Record, Seq};
 
-use crate::display::{DisplayOptions, Messages, visible_client_count};
+use crate::display::{DisplayOptions, MessageFilter, visible_client_count};
 use crate::index::RunIndex;
 use crate::messages::message::{Message, polls_lag};
 use crate::requests::index::{Request, RequestEnd};
 
+/// How many of a client's newest requests [`Moment::last_op`] considers. Only a few requests of one client overlap.
+const OVERLAPPING_REQUESTS_MAX: usize = 8;
+
 /// A run at its cursor.
 pub struct Moment<'a> {
+    /// The run.
     pub run: &'a dyn Run,
+    /// The index of the run's trace.
     pub index: &'a RunIndex,
+    /// The names of nodes, clients and keys.
     pub names: &'a Names,
+    /// The protocol, and the numbers of nodes, keys and partitions.
     pub structure: &'a Structure,
+    /// How many records of the trace have happened by the cursor.
+    pub happened: usize,
+    /// The simulated time at the cursor.
+    pub now_us: u64,
+    /// What viewers are shown.
+    pub display: DisplayOptions,
+    // These copy the run's state, so they are filled on first use.
     nodes: OnceCell<Vec<NodeView>>,
     clients: OnceCell<Vec<ClientView>>,
-    /// How many records have happened.
-    pub happened: usize,
-    pub now_us: u64,
-    /// What is drawn.
-    pub display: DisplayOptions,
     in_flight: OnceCell<Vec<Seq>>,
 }
 
+/// The request that a client has started or ended last.
+#[derive(Clone, Copy)]
+pub struct LastOp {
+    /// The record that started the request.
+    pub invoked: Seq,
+    /// What the client asked for.
+    pub action: Action,
+    /// `None` while the request is open.
+    pub outcome: Option<Outcome>,
+}
+
 impl<'a> Moment<'a> {
+    /// The moment at the cursor of `run`. Records that `index` lacks count as not having happened.
     pub fn new(run: &'a dyn Run, index: &'a RunIndex) -> Moment<'a> {
         let scenario = run.scenario();
         Moment {
@@ -40,61 +61,43 @@ impl<'a> Moment<'a> {
             index,
             names: &scenario.names,
             structure: &scenario.structure,
-            nodes: OnceCell::new(),
-            clients: OnceCell::new(),
-            // Records that the index does not know yet don't exist for the scene.
             happened: run.happened().min(index.record_count()),
             now_us: run.now().0,
             display: DisplayOptions::of(scenario),
+            nodes: OnceCell::new(),
+            clients: OnceCell::new(),
             in_flight: OnceCell::new(),
         }
     }
 
-    /// The same moment, whose sentences use other names.
+    /// Replaces the scenario's names.
     pub fn with_names(self, names: &'a Names) -> Moment<'a> {
         Moment { names, ..self }
     }
 
-    /// Whether the run ends at the cursor.
+    /// Replaces the scenario's display options.
+    pub fn with_display(self, display: DisplayOptions) -> Moment<'a> {
+        Moment { display, ..self }
+    }
+
+    /// Whether the cursor is at the end of the run.
     pub fn is_over(&self) -> bool {
-        self.run.ended().is_some_and(|(_, at)| at.0 <= self.now_us)
+        self.run
+            .ended()
+            .is_some_and(|(_, end)| end.0 <= self.now_us)
     }
 
-    /// The same moment, drawn with other options than those of its scenario.
-    pub fn with_display(self, shows: DisplayOptions) -> Moment<'a> {
-        Moment {
-            display: shows,
-            ..self
-        }
-    }
-
-    /// Whether the options leave a message out.
-    pub fn hides_message(&self, message: &Message) -> bool {
-        let is_in_vain = || {
-            let is_cut = self
-                .run
-                .links()
-                .iter()
-                .any(|link| link.cut && (link.from, link.to) == (message.from, message.to));
-            message.to == Place::Node(NodeId(0)) && (is_cut || !self.nodes()[0].up)
-        };
-        match message.kind {
-            _ if self.display.messages == Messages::All => false,
-            MessageKind::Ask | MessageKind::Told => !self.polls_lag(),
-            MessageKind::Append | MessageKind::Heartbeat => is_in_vain(),
-            _ => false,
-        }
-    }
-
+    /// Whether the protocol has no leaders.
     pub fn is_leaderless(&self) -> bool {
         self.structure.kind == ProtocolKind::Leaderless
     }
 
+    /// Whether the protocol has several leaders.
     pub fn is_multi_leader(&self) -> bool {
         self.structure.kind == ProtocolKind::MultiLeader
     }
 
-    /// Whether replicas have logs: those of one leader, or the single order of many leaders.
+    /// Whether the replicas share a log: that of a single leader, or one order that several leaders agree on.
     pub fn has_logs(&self) -> bool {
         self.structure.has_one_log()
     }
@@ -104,46 +107,37 @@ impl<'a> Moment<'a> {
         polls_lag(self.run)
     }
 
-    pub fn record(&self, seq: Seq) -> Option<&'a Record> {
-        self.run.records().get(seq.index())
+    /// The protocol's options at the cursor.
+    pub fn options(&self) -> &Options {
+        &self.run.settings().options
     }
 
-    /// When a record happened, in microseconds.
-    pub fn time_of(&self, seq: Seq) -> u64 {
-        self.record(seq).map_or(0, |record| record.at.0)
-    }
-
-    pub fn message(&self, seq: Seq) -> Option<(&'a Record, Message)> {
-        let record = self.record(seq)?;
-        Message::of(record).map(|message| (record, message))
-    }
-
-    /// All replicas, without proxies and managers.
-    pub fn replicas(&self) -> impl Iterator<Item = &NodeView> {
-        self.nodes().iter().take(usize::from(self.structure.nodes))
-    }
-
-    /// All nodes but the proxy of clients that coordinate, which is no place.
-    pub fn real_nodes(&self) -> &[NodeView] {
-        &self.nodes()[..self.run.scenario().real_nodes().count()]
-    }
-
-    pub fn managers(&self) -> impl Iterator<Item = &NodeView> {
-        let nodes = self.nodes().iter();
-        nodes.filter(|node| self.structure.is_manager(node.id))
-    }
-
+    /// The IDs of all partitions. There is at least one.
     pub fn partitions(&self) -> impl Iterator<Item = PartitionId> + use<> {
         (0..self.structure.partitions.max(1)).map(PartitionId)
     }
 
-    // Views copy what they show, so they are made only when they are needed.
-
+    /// The state of all nodes, by ID: the replicas first, and then any proxy or failover managers.
     pub fn nodes(&self) -> &[NodeView] {
         self.nodes.get_or_init(|| self.run.nodes())
     }
 
-    /// The clients that are shown.
+    /// The nodes that hold data.
+    pub fn replicas(&self) -> impl Iterator<Item = &NodeView> {
+        self.nodes().iter().take(usize::from(self.structure.nodes))
+    }
+
+    /// All nodes except a virtual proxy, which stands for clients that coordinate their own requests.
+    pub fn real_nodes(&self) -> &[NodeView] {
+        &self.nodes()[..self.run.scenario().real_nodes().count()]
+    }
+
+    /// The failover managers.
+    pub fn managers(&self) -> impl Iterator<Item = &NodeView> {
+        (self.nodes().iter()).filter(|node| self.structure.is_manager(node.id))
+    }
+
+    /// The state of the clients that are shown.
     pub fn clients(&self) -> &[ClientView] {
         self.clients.get_or_init(|| {
             let mut clients = self.run.clients();
@@ -152,38 +146,63 @@ impl<'a> Moment<'a> {
         })
     }
 
-    /// The records of the messages on the wire, the oldest first.
+    /// The records that sent the messages which are in flight, the oldest first.
     pub fn in_flight(&self) -> &[Seq] {
         self.in_flight.get_or_init(|| self.run.in_flight())
     }
 
-    /// Everything that is held for a key: its value and the siblings.
+    /// A record of the trace, also beyond the cursor.
+    pub fn record(&self, seq: Seq) -> Option<&'a Record> {
+        self.run.records().get(seq.index())
+    }
+
+    /// The time of a record in microseconds, or 0 if the trace has no such record.
+    pub fn time_of(&self, seq: Seq) -> u64 {
+        self.record(seq).map_or(0, |record| record.at.0)
+    }
+
+    /// A record and the message that it sends, if it sends one.
+    pub fn message(&self, seq: Seq) -> Option<(&'a Record, Message)> {
+        let record = self.record(seq)?;
+        Message::of(record).map(|message| (record, message))
+    }
+
+    /// Whether the display options filter a message out.
+    pub fn hides_message(&self, message: &Message) -> bool {
+        const FIRST_LEADER: NodeId = NodeId(0);
+        match message.kind {
+            _ if self.display.messages == MessageFilter::All => false,
+            MessageKind::Ask | MessageKind::Told => !self.polls_lag(),
+            MessageKind::Append | MessageKind::Heartbeat => {
+                message.to == Place::Node(FIRST_LEADER)
+                    && (self.is_link_cut(message.from, message.to) || !self.node(FIRST_LEADER).up)
+            }
+            _ => false,
+        }
+    }
+
+    /// All values of a key, given a view's first value of each key (`held`) and its further concurrent values (`siblings`).
     pub fn values_with_siblings<'b>(
         held: &'b [Held],
         siblings: &'b [(KeyId, Held)],
         key: KeyId,
     ) -> impl Iterator<Item = Held> + 'b {
         let first = held.get(usize::from(key.0)).copied();
-        let beside = siblings.iter().filter(move |(of, _)| *of == key);
-        first.into_iter().chain(beside.map(|(_, held)| *held))
+        let others = siblings
+            .iter()
+            .filter(move |(sibling_key, _)| *sibling_key == key);
+        first.into_iter().chain(others.map(|(_, held)| *held))
     }
 
-    // Questions about what has happened so far.
-
-    /// The operation that a client last began or ended, and how it ended, if it has.
+    /// The request that a client has started or ended last.
     pub fn last_op(&self, client: ClientId) -> Option<LastOp> {
         let last_record = |request: &&Request| {
-            request
-                .end_within(self.happened)
-                .map_or(request.invoked, |end| end.seq)
+            (request.end_within(self.happened)).map_or(request.invoked, |end| end.seq)
         };
-        // Only a few operations of a client overlap.
-        let recent = self
-            .index
-            .requests
-            .newest_first(client, self.happened)
-            .take(8);
-        let request = recent.max_by_key(last_record)?;
+        let requests = self.index.requests.newest_first(client, self.happened);
+        let request = requests
+            .take(OVERLAPPING_REQUESTS_MAX)
+            .max_by_key(last_record)?;
         Some(LastOp {
             invoked: request.invoked,
             action: request.action,
@@ -191,34 +210,27 @@ impl<'a> Moment<'a> {
         })
     }
 
-    /// Since when a replica has been down.
+    /// When a node last crashed.
     pub fn down_since_us(&self, node: NodeId) -> Option<u64> {
-        let turns = self.index.events.state_changes();
-        let before = turns.partition_point(|seq| seq.index() < self.happened);
-        turns[..before].iter().rev().find_map(|seq| {
-            let record = self.record(*seq)?;
-            match record.kind {
-                Kind::Crashed { node: other, .. } if other == node => Some(record.at.0),
-                _ => None,
-            }
-        })
+        let is_crash =
+            |kind: &Kind| matches!(*kind, Kind::Crashed { node: crashed, .. } if crashed == node);
+        self.last_state_change(is_crash).map(|crash| crash.at.0)
     }
 
-    /// The options in force.
-    pub fn options(&self) -> &Options {
-        &self.run.settings().options
+    /// The last of the [`Self::state_changes`] that matches a predicate.
+    pub fn last_state_change(&self, is_match: impl Fn(&Kind) -> bool) -> Option<&'a Record> {
+        self.state_changes()
+            .rev()
+            .find(|record| is_match(&record.kind))
     }
 
-    /// The last change to replicas and links that passes a test.
-    pub fn last_state_change(&self, is: impl Fn(&Kind) -> bool) -> Option<&'a Record> {
-        self.state_changes().rev().find(|record| is(&record.kind))
-    }
-
-    /// The changes to replicas and links up to the cursor, in order.
+    /// The [changes to replicas and links](crate::EventIndex::state_changes) up to the cursor, in order.
     pub fn state_changes(&self) -> impl DoubleEndedIterator<Item = &'a Record> {
-        let turns = self.index.events.state_changes();
-        let before = turns.partition_point(|seq| seq.index() < self.happened);
-        turns[..before].iter().filter_map(|seq| self.record(*seq))
+        let changes = self.index.events.state_changes();
+        let past_count = changes.partition_point(|seq| seq.index() < self.happened);
+        changes[..past_count]
+            .iter()
+            .filter_map(|seq| self.record(*seq))
     }
 
     /// The request that made a write.
@@ -236,7 +248,7 @@ impl<'a> Moment<'a> {
         Some(self.request_of(write)?.end_within(self.happened)?.outcome)
     }
 
-    /// The write of an operation, if it is one.
+    /// The write that a request makes. `None` for a read.
     pub fn write_of(&self, op: OpId) -> Option<WriteId> {
         match self.index.requests.get(op)?.action {
             Action::Write { write, .. } => Some(write),
@@ -246,26 +258,25 @@ impl<'a> Moment<'a> {
 
     /// The write that a message carries, acknowledges or returns.
     pub fn write_carried(&self, message: &Message) -> Option<WriteId> {
-        let carries = &message.carries;
-        let of_op = || self.write_of(carries.op?);
-        let at_position = || {
-            self.index
-                .writes
-                .first_append(carries.partition?, carries.upto?)?
-                .write
-        };
+        let (carries, writes) = (&message.carries, &self.index.writes);
         match message.kind {
-            MessageKind::Done => of_op(),
-            MessageKind::Ack => carries.write.or_else(at_position),
+            MessageKind::Done => self.write_of(carries.op?),
+            MessageKind::Ack if carries.write.is_none() => {
+                writes
+                    .first_append(carries.partition?, carries.upto?)?
+                    .write
+            }
             _ => carries.write,
         }
     }
-}
 
-/// The last operation of a client, and how it ended.
-#[derive(Clone, Copy)]
-pub struct LastOp {
-    pub invoked: Seq,
-    pub action: Action,
-    pub outcome: Option<Outcome>,
+    /// The state of one node. Panics if the scenario has no such node.
+    pub(crate) fn node(&self, id: NodeId) -> &NodeView {
+        &self.nodes()[usize::from(id.0)]
+    }
+
+    /// Whether a link is cut in this direction.
+    pub(crate) fn is_link_cut(&self, from: Place, to: Place) -> bool {
+        (self.run.links().iter()).any(|link| link.cut && (link.from, link.to) == (from, to))
+    }
 }

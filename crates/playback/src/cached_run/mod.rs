@@ -44,14 +44,14 @@ pub struct CachedRun {
     pub index: SceneIndex,
     /// The episode (a payment and its result), once a playground run is fully simulated.
     pub episode: Option<Episode>,
-    /// Whether the run has tested each promise (consistency guarantee), in the order of [`Promise::ALL`].
+    /// Whether the run has tested each promise (consistency guarantee), indexed by [`Promise::number`].
     tested_promises: [bool; Promise::COUNT],
     /// The time up to which the run has been simulated ahead. The last record may be much earlier.
     simulated_until: SimTime,
     /// Computed on first use.
     summary: Option<Rc<RunSummary>>,
     markers: RefCell<Option<CachedMarkers>>,
-    /// The unedited story, if this run is of an edited one.
+    /// The unedited story (a hand-written scenario), if this run is of an edited one.
     original: Option<OriginalStory>,
 }
 
@@ -87,8 +87,8 @@ impl CachedRun {
         }
     }
 
-    /// Wraps a `run` that replaces `previous`, and keeps the positions on the stage. If `run` is an edit of the story in `previous`, its
-    /// narration says what changed.
+    /// Wraps a `run` that replaces `previous`, and keeps the layout of its clients and replicas. If `run` is an edit of the story
+    /// in `previous`, its narration says what changed.
     pub fn replacing(previous: &Rc<RefCell<CachedRun>>, run: Box<dyn Run>) -> Self {
         let mut next = CachedRun::of(run);
         next.index.inherit_layout(&previous.borrow().index);

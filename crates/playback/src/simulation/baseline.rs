@@ -41,7 +41,7 @@ impl Simulation {
         self.baseline.borrow().clone()
     }
 
-    /// Replaces the baseline with a run and its [`labels`](Baseline::labels). `None`, or a run without an episode, clears it.
+    /// Replaces the baseline with a run and its [`labels`](Baseline::labels). `None`, or a run without an [`Episode`], clears it.
     pub fn set_baseline(&self, baseline: Option<(Box<dyn Run>, RunLabels)>) {
         self.baseline.take();
         let Some((run, labels)) = baseline else {
@@ -52,7 +52,7 @@ impl Simulation {
         let Some(episode) = earlier.episode else {
             return;
         };
-        // The writer's stopwatch shows the baseline's latency beside its own.
+        // The writing client shows how long it waited in the baseline, beside its wait in this run.
         let acknowledged_write = FinishedOperation::of(earlier.run.as_ref(), episode.write)
             .filter(|write| write.is_acknowledged_write());
         self.cached_mut().index.earlier_wait = acknowledged_write.map(|write| EarlierWait {
@@ -67,7 +67,7 @@ impl Simulation {
         }));
     }
 
-    /// The last playground run that had a violation at the cursor, if `next` can be compared with it.
+    /// The baseline for the run `next`, which replaces this one: the last run that had a violation at the cursor, if comparable.
     pub(super) fn baseline_for_successor(&self, next: &dyn Run) -> Option<Baseline> {
         let cached = self.cached();
         let current = cached.run.as_ref();

@@ -1,4 +1,7 @@
 //! The second run of a side-by-side comparison: where it diverges from the first, and how its time maps to the cursor.
+//!
+//! The cursor (the playback position) is in the first run's time. An [`Alignment`] maps it to the second run's time, so that the
+//! same client operation plays in both at once.
 
 use narration::Course;
 use replication::primitives::time::SimTime;
@@ -14,7 +17,7 @@ use crate::clock::Pace;
 pub(super) struct CachedDivergence {
     first_progress: SimulationProgress,
     second_progress: SimulationProgress,
-    /// Whether the runs are equal so far, or else when they part.
+    /// Whether the runs are equal so far, or else when they diverge.
     result: Course,
 }
 

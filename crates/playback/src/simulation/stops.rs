@@ -1,4 +1,4 @@
-//! Finds the times at which the cursor stops: by itself during playback, or after a step or a jump by the user.
+//! Finds the times at which the cursor (the playback position) stops: by itself, or after a step or a jump by the user.
 //!
 //! Every search covers both runs of a comparison, but only as far as they have been simulated.
 
@@ -47,7 +47,7 @@ impl Simulation {
         stops.into_iter().flatten().min_by_key(|(at, _)| *at)
     }
 
-    /// The earliest [`CachedRun::next_violation_stop`] of either run.
+    /// The time of the next violation at which playback pauses, in either run.
     pub(super) fn next_violation_stop(&self, after: SimTime) -> Option<SimTime> {
         let in_first = self.cached().next_violation_stop(after);
         let second_run = self.second_run.borrow();
@@ -67,7 +67,7 @@ impl Simulation {
         self.cached().next_narration(after)
     }
 
-    /// The pause at the end of the episode, if that is later than `after`.
+    /// The pause at the end of the episode (the played part of a playground run), if that is later than `after`.
     fn episode_end_stop(&self, after: SimTime) -> Option<(SimTime, StopReason)> {
         let episode = self.episode().filter(|episode| episode.end > after)?;
         let has_violation = self.with(|run, _| {

@@ -1,4 +1,4 @@
-//! A message as a value, and which messages are only background noise.
+//! A network message as the trace describes it, and which messages are only background noise.
 
 use replication::primitives::ids::Place;
 use replication::run::Run;
@@ -8,16 +8,22 @@ use replication::trace::{Carries, Kind, MessageKind, Record};
 /// A message that has been sent.
 #[derive(Clone, Copy)]
 pub struct Message {
+    /// The sender.
     pub from: Place,
+    /// The receiver.
     pub to: Place,
+    /// The message's type.
     pub kind: MessageKind,
+    /// The request, write and log entries that the message is about.
     pub carries: Carries,
+    /// How long the way to the receiver takes.
     pub flight_us: u64,
+    /// Whether the network will lose the message.
     pub lost: bool,
 }
 
 impl Message {
-    /// The message, if the record is about its sending.
+    /// The message that a record sends, if it sends one.
     pub fn of(record: &Record) -> Option<Message> {
         match record.kind {
             Kind::Sent {
@@ -51,12 +57,12 @@ pub(crate) fn polls_lag(run: &dyn Run) -> bool {
     matches!(run.settings().reads, ReadPolicy::LagBudget { .. })
 }
 
-/// Whether a message is one of those that are exchanged all the time. It is drawn as a small dot, and not at all in a
-/// diagram. `asks` says whether clients ask for lags all the time.
-pub fn is_chatter(kind: MessageKind, asks: bool) -> bool {
+/// Whether a message is exchanged constantly, like a heartbeat. `polls_lag` says whether clients constantly ask replicas for
+/// their lag.
+pub fn is_chatter(kind: MessageKind, polls_lag: bool) -> bool {
     match kind {
         MessageKind::Heartbeat | MessageKind::Alive | MessageKind::Ping | MessageKind::Pong => true,
-        MessageKind::Ask | MessageKind::Told => asks,
+        MessageKind::Ask | MessageKind::Told => polls_lag,
         _ => false,
     }
 }

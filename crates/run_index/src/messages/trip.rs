@@ -1,5 +1,7 @@
-//! What happens to a message on the wire. It may be held up for a while. Then it arrives, is lost half-way, or is
-//! dropped.
+//! A message's trip from sender to receiver. The script or the user may hold it up on the way. In the end it arrives, is lost
+//! half-way, or is dropped.
+
+use std::iter::once;
 
 use replication::trace::Record;
 
@@ -7,29 +9,29 @@ use super::index::IncidentKind;
 use crate::messages::message::Message;
 use crate::moment::Moment;
 
-/// A message's time on the wire, in microseconds of true time.
+/// The timing of a message in flight, in simulated microseconds.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Trip {
-    /// When it was sent.
+    /// When the message was sent.
     pub sent_us: u64,
-    /// How long the whole way takes if nobody holds it up; at least 1.
+    /// How long the whole way takes if nobody holds the message up; at least 1.
     pub flight_us: u64,
     /// When the trip ends.
     pub ends_us: u64,
     /// How the trip ends.
     pub end: TripEnd,
-    /// The periods during which it stands still, in order.
+    /// The start and end of each period in which the message is held up, in order.
     pub holds: Vec<(u64, u64)>,
 }
 
-/// A part of a trip in which the message never stands still.
+/// A part of a trip in which the message moves without interruption.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Leg {
-    /// How much of the way the message has covered when the leg begins.
+    /// The fraction of the way that the message has covered when the leg starts.
     pub share: f64,
-    /// When it begins, in microseconds of true time.
+    /// When the leg starts.
     pub from_us: u64,
-    /// When it ends.
+    /// When the leg ends.
     pub until_us: u64,
 }
 
@@ -47,21 +49,21 @@ pub enum TripEnd {
 /// Whether a message reaches its receiver, and why not.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Delivery {
-    /// It arrives.
+    /// The message arrives.
     Arrives,
-    /// The network loses it, or somebody drops it.
+    /// The network loses the message, or somebody drops it.
     Lost,
-    /// It is sent over a link that is cut.
+    /// The message is sent over a link that is cut.
     LinkIsCut,
-    /// It reaches a node that is down.
+    /// The message reaches a node that is down.
     ReceiverIsDown,
 }
 
 impl Moment<'_> {
-    /// What becomes of a message, and when, in microseconds.
-    pub fn delivery(&self, sending: &Record, message: &Message) -> (Delivery, u64) {
-        let trip = Trip::of(self, sending, message);
-        let loss = self.index.messages.loss(sending.seq);
+    /// Whether the message of the record `sent` is delivered, and the time in microseconds at which its trip ends.
+    pub fn delivery(&self, sent: &Record, message: &Message) -> (Delivery, u64) {
+        let trip = Trip::of(self, sent, message);
+        let loss = self.index.messages.loss(sent.seq);
         let loss = loss.filter(|loss| loss.at_us <= trip.ends_us);
         let delivery = match (loss.map(|loss| loss.kind), trip.end) {
             (Some(IncidentKind::LinkIsCut), _) => Delivery::LinkIsCut,
@@ -74,22 +76,22 @@ impl Moment<'_> {
 }
 
 impl Trip {
-    /// The trip of a message, as far as is known.
-    pub fn of(moment: &Moment<'_>, sending: &Record, message: &Message) -> Trip {
+    /// The trip of the message of the record `sent`, with the delays and drops that have been simulated so far.
+    pub fn of(moment: &Moment<'_>, sent: &Record, message: &Message) -> Trip {
         let flight_us = message.flight_us.max(1);
-        let (end, whole_us) = if message.lost {
+        let (end, duration_us) = if message.lost {
             (TripEnd::Lost, flight_us / 2)
         } else {
             (TripEnd::Arrives, flight_us)
         };
         let mut trip = Trip {
-            sent_us: sending.at.0,
+            sent_us: sent.at.0,
             flight_us,
-            ends_us: sending.at.0 + whole_us,
+            ends_us: sent.at.0 + duration_us,
             end,
             holds: Vec::new(),
         };
-        for incident in moment.index.messages.incidents(sending.seq) {
+        for incident in moment.index.messages.incidents(sent.seq) {
             match incident.kind {
                 IncidentKind::Delayed { until_us } => {
                     let delay_us = until_us.saturating_sub(trip.ends_us);
@@ -108,26 +110,23 @@ impl Trip {
         trip
     }
 
-    /// How much of its way it has covered at a moment, from 0 to 1.
-    pub fn share(&self, t_us: f64) -> f64 {
-        let t_us = t_us.min(self.ends_us as f64);
-        let stood = |(from, until): &(u64, u64)| {
-            let (from, until) = (*from as f64, *until as f64);
-            t_us.min(until) - t_us.min(from)
-        };
-        let stood_us: f64 = self.holds.iter().map(stood).sum();
-        let gone_us = t_us - stood_us - self.sent_us as f64;
-        (gone_us / self.flight_us as f64).clamp(0.0, 1.0)
+    /// The fraction of the way that the message has covered at a time, from 0 to 1.
+    pub fn share(&self, at_us: f64) -> f64 {
+        let at_us = at_us.min(self.ends_us as f64);
+        let elapsed_part =
+            |&(from, until): &(u64, u64)| at_us.min(until as f64) - at_us.min(from as f64);
+        let held_us: f64 = self.holds.iter().map(elapsed_part).sum();
+        let moved_us = at_us - held_us - self.sent_us as f64;
+        (moved_us / self.flight_us as f64).clamp(0.0, 1.0)
     }
 
-    /// The leg at a moment. If the message stands still then, it is the next leg.
-    pub fn leg(&self, t_us: u64) -> Leg {
-        let begins = self.holds.iter().map(|(_, until)| *until);
-        let ends = self.holds.iter().map(|(from, _)| *from);
-        let begins = std::iter::once(self.sent_us).chain(begins);
-        let legs = begins.zip(ends.chain(std::iter::once(self.ends_us)));
-        let mut left = legs.filter(|(from, until)| from < until && t_us < *until);
-        let (from_us, until_us) = left.next().unwrap_or((self.ends_us, self.ends_us));
+    /// The leg at a time, or the next leg if the message is held up then.
+    pub fn leg(&self, at_us: u64) -> Leg {
+        // Legs are the gaps between the holds.
+        let starts = once(self.sent_us).chain(self.holds.iter().map(|(_, until)| *until));
+        let ends = (self.holds.iter().map(|(from, _)| *from)).chain(once(self.ends_us));
+        let leg = (starts.zip(ends)).find(|(from, until)| from < until && at_us < *until);
+        let (from_us, until_us) = leg.unwrap_or((self.ends_us, self.ends_us));
         Leg {
             share: self.share(from_us as f64),
             from_us,
@@ -135,7 +134,7 @@ impl Trip {
         }
     }
 
-    /// Whether it ends before it arrives.
+    /// Whether the message is lost or dropped on the way.
     pub fn is_cut_short(&self) -> bool {
         self.end != TripEnd::Arrives
     }

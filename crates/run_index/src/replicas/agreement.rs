@@ -1,52 +1,57 @@
-//! Whether the copies agree at the cursor, and when they may not have.
+//! Whether the replicas have the same values at the cursor (the playback position), and when they last may have differed.
 
-use replication::primitives::ids::KeyId;
+use replication::primitives::ids::{KeyId, Value};
 use replication::primitives::time::SimTime;
+use replication::run::NodeView;
 use replication::trace::{Kind, Record};
 
 use crate::moment::Moment;
 
-/// How many updates to look back. Each costs its caller a seek.
+/// How many replicated updates are considered. Each costs the caller a seek.
 const UPDATES_MAX: usize = 32;
 
 impl Moment<'_> {
-    /// Whether a copy shows a value that another copy of the same key does not.
+    /// Whether a replica has a value for a key that another replica of that key lacks.
     pub fn copies_differ(&self) -> bool {
         (0..self.structure.keys).map(KeyId).any(|key| {
-            let copies = self.replicas_of(key);
-            let nodes = || self.replicas().filter(|node| copies.contains(&node.id));
-            let mut shown = nodes().flat_map(|node| self.stored_values(node, key));
-            shown.any(|held| {
-                nodes().any(|node| {
-                    self.stored_values(node, key)
-                        .all(|its| its.value != held.value)
-                })
-            })
+            let owners = self.replicas_of(key);
+            let replicas = || self.replicas().filter(|node| owners.contains(&node.id));
+            let lacks = |node: &NodeView, value: Value| {
+                self.stored_values(node, key)
+                    .all(|held| held.value != value)
+            };
+            let mut values = replicas().flat_map(|node| self.stored_values(node, key));
+            values.any(|held| replicas().any(|node| lacks(node, held.value)))
         })
     }
 
-    /// Earlier moments at which the copies may have differed, the newest first: when each update was halfway to its copy, and
-    /// when the last request ended. A picture from before that request or a failover would lack its result or the new leader.
+    /// Recent times at which the replicas may have differed, the newest first: when each update was half-way to its replica.
+    ///
+    /// The last time is that of the last result or promotion, because an earlier state would lack that result or leader.
     pub fn moments_before_agreement(&self) -> Vec<SimTime> {
-        let is_limit =
+        let is_result_or_promotion =
             |record: &&Record| matches!(record.kind, Kind::Promoted { .. } | Kind::Ended { .. });
-        let limit = self.recent_records().find(is_limit).map(|record| record.at);
+        let is_update = |record: &&Record| {
+            matches!(
+                record.kind,
+                Kind::Stored { newest: true, .. } | Kind::Applied { .. }
+            )
+        };
+        let earliest = self
+            .recent_records()
+            .find(is_result_or_promotion)
+            .map(|record| record.at);
         self.recent_records()
-            .take_while(|record| !is_limit(record))
-            .filter(|record| {
-                matches!(
-                    record.kind,
-                    Kind::Stored { newest: true, .. } | Kind::Applied { .. }
-                )
+            .take_while(|record| !is_result_or_promotion(record))
+            .filter(is_update)
+            .filter_map(|update| {
+                let delivery = self.record(update.cause?)?;
+                let (sent, _) = self.delivered(delivery)?;
+                Some(SimTime(sent.at.0.midpoint(delivery.at.0)))
             })
-            .filter_map(|record| {
-                let delivered = self.record(record.cause?)?;
-                let (sent, _) = self.delivered(delivered)?;
-                Some(SimTime(sent.at.0.midpoint(delivered.at.0)))
-            })
-            .filter(|at| Some(*at) >= limit)
+            .filter(|at| Some(*at) >= earliest)
             .take(UPDATES_MAX)
-            .chain(limit)
+            .chain(earliest)
             .collect()
     }
 }

@@ -1,4 +1,6 @@
-//! The writes that a copy has, followed record by record. So it is known for past moments, too.
+//! Reconstructs which writes a replica has by replaying the trace, so that its contents are known for past moments too.
+//!
+//! In a system with a log, the contents are that log. In other systems, they are the newest versions of each key.
 
 use std::sync::Arc;
 
@@ -11,8 +13,9 @@ use replication::scenario::Conflicts;
 use replication::trace::Kind;
 
 use crate::moment::Moment;
+use crate::writes::index::initial_value;
 
-/// The writes that a copy has.
+/// The writes that one replica has, after the records so far.
 #[derive(Default)]
 pub struct CopyWrites {
     /// By partition.
@@ -20,29 +23,31 @@ pub struct CopyWrites {
     /// Without a log: the writes that nothing has replaced, in the order of their arrival.
     pub versions: Vec<(KeyId, Version, WriteId)>,
     /// By key.
-    merged: Vec<Option<MergedKey>>,
-    /// By write: the merged value that it stands for on this copy.
+    merged_keys: Vec<Option<MergedKey>>,
+    /// By [`WriteId`]: the value of a counter or set on this replica, if that write represents the merged result.
     pub computed: Vec<Option<Value>>,
 }
 
-/// A counter or a set. The trace has only its changes, so the protocol's own rule merges them again.
+/// A counter or a set. The trace has only its changes, so they are merged again with the protocol's own rule.
 struct MergedKey {
-    /// Its first value, without the items that were removed.
+    /// The key's initial value, without the items that were removed.
     base: Value,
     changes: KeyState,
 }
 
-/// The writes in a log, and how many of them are on the disk and are shown.
 #[derive(Default)]
 struct LogWrites {
+    /// `None` for a no-op entry.
     entries: Vec<Option<WriteId>>,
+    /// How many entries are on disk.
     persisted: usize,
+    /// How many entries reads see.
     applied: usize,
 }
 
 impl CopyWrites {
-    /// Takes in a record, and says whether it is about this copy's data.
-    pub fn take(&mut self, moment: &Moment<'_>, own: NodeId, kind: Kind) -> bool {
+    /// Replays the next record of the trace. Returns whether it concerns the data of `replica`.
+    pub fn take(&mut self, moment: &Moment<'_>, replica: NodeId, kind: Kind) -> bool {
         match kind {
             Kind::Appended {
                 node,
@@ -55,11 +60,12 @@ impl CopyWrites {
                 partition,
                 position,
                 write,
-            } if node == own => {
+            } if node == replica => {
                 let log = grown(&mut self.logs, partition.0.into());
+                // Log indexes start at 1.
                 let length = position.index as usize;
                 match kind {
-                    Kind::Appended { .. } => log.keep(length.saturating_sub(1)),
+                    Kind::Appended { .. } => log.truncate(length.saturating_sub(1)),
                     _ => log.persisted = length,
                 }
                 *grown(&mut log.entries, length.saturating_sub(1)) = write;
@@ -68,7 +74,7 @@ impl CopyWrites {
                 node,
                 partition,
                 position,
-            } if node == own => {
+            } if node == replica => {
                 grown(&mut self.logs, partition.0.into()).applied = position.index as usize;
             }
             Kind::Discarded {
@@ -76,9 +82,9 @@ impl CopyWrites {
                 partition,
                 position,
                 ..
-            } if node == own => {
+            } if node == replica => {
                 let length = (position.index as usize).saturating_sub(1);
-                grown(&mut self.logs, partition.0.into()).keep(length);
+                grown(&mut self.logs, partition.0.into()).truncate(length);
             }
             Kind::Stored {
                 node,
@@ -86,71 +92,68 @@ impl CopyWrites {
                 version,
                 write,
                 newest,
-            } if node == own && !moment.has_logs() => {
-                let merged = self.merge(moment, write, version);
-                let write = merged.unwrap_or(write);
-                if newest || merged.is_some() {
-                    let stays =
-                        |other: &Version| moment.has_version_vectors() && !version.covers(other);
-                    self.versions
-                        .retain(|(of, other, _)| *of != key || stays(other));
-                    self.versions.push((key, version, write));
+            } if node == replica && !moment.has_logs() => {
+                let merged_write = self.merge(moment, write, version);
+                if newest || merged_write.is_some() {
+                    let is_sibling =
+                        |old: &Version| moment.has_version_vectors() && !version.covers(old);
+                    (self.versions).retain(|(old_key, old, _)| *old_key != key || is_sibling(old));
+                    (self.versions).push((key, version, merged_write.unwrap_or(write)));
                 }
             }
-            Kind::TombstoneGone { node, write, .. } if node == own => {
-                self.versions.retain(|(.., it)| *it != write);
+            Kind::TombstoneGone { node, write, .. } if node == replica => {
+                self.versions.retain(|(.., stored)| *stored != write);
             }
             Kind::Restored { node, .. }
             | Kind::Crashed {
                 node,
                 disk_lost: true,
-            } if node == own => {
+            } if node == replica => {
                 *self = CopyWrites::default();
             }
-            Kind::Crashed { node, .. } if node == own => {
-                self.logs.iter_mut().for_each(|log| log.keep(log.persisted));
+            Kind::Crashed { node, .. } if node == replica => {
+                self.logs
+                    .iter_mut()
+                    .for_each(|log| log.truncate(log.persisted));
             }
             _ => return false,
         }
         true
     }
 
-    /// If copies merge this write, does so. Returns the write that stands for the result on every copy that has the same writes.
+    /// Merges a write into its counter or set. Returns the write that represents the result, which is the same on all replicas
+    /// that have the same writes. `None` if the write is not of a kind that merges.
     fn merge(&mut self, moment: &Moment<'_>, write: WriteId, version: Version) -> Option<WriteId> {
-        let facts = moment
-            .index
-            .writes
-            .get(write)
-            .filter(|_| moment.merges(write))?;
+        if !moment.merges(write) {
+            return None;
+        }
+        let info = moment.index.writes.get(write)?;
         let Version::Dotted { dot, seen } = version else {
             return None;
         };
-        let key = usize::from(facts.key.0);
-        let MergedKey { base, changes } = grown(&mut self.merged, key).get_or_insert_with(|| {
-            let first_values = &moment.run.scenario().settings.options.first_values;
-            MergedKey {
-                base: first_values.get(key).copied().unwrap_or_default(),
-                changes: KeyState::default(),
-            }
+        let merged_key = grown(&mut self.merged_keys, info.key.0.into());
+        let MergedKey { base, changes } = merged_key.get_or_insert_with(|| MergedKey {
+            base: initial_value(moment.run.scenario(), info.key),
+            changes: KeyState::default(),
         });
-        let payload = match facts.change {
+        let payload = match info.change {
             Change::Add(by) => Payload::Add(by),
             Change::Insert(item) => Payload::Insert(item),
             Change::Remove(item) => {
-                *base = facts.change.applied_to(*base);
+                *base = info.change.applied_to(*base);
                 Payload::Remove(item)
             }
             Change::Set(_) | Change::Call(_) => return None,
         };
         let update = Update {
-            // Its place in a stream makes no difference to a merge.
+            // The update's position in its stream makes no difference to a merge.
             stream: Incarnation {
                 origin: dot.node,
                 life: Incarnation::FIRST,
             },
             number: 0,
-            key: facts.key,
-            op: facts.op,
+            key: info.key,
+            op: info.op,
             dot,
             seen,
             version,
@@ -166,81 +169,70 @@ impl CopyWrites {
         write
     }
 
-    /// The writes whose values a key has, on the disk or for reads, in order.
+    /// The writes that make up the newest value of a key, whether persisted or applied, in order.
     pub fn writes(&self, moment: &Moment<'_>, key: KeyId) -> Vec<WriteId> {
         self.writes_within(moment, key, |log| log.applied.max(log.persisted))
     }
 
     /// The writes whose values a read of a key returns, in order.
-    pub fn shown(&self, moment: &Moment<'_>, key: KeyId) -> Vec<WriteId> {
+    pub(crate) fn visible_writes(&self, moment: &Moment<'_>, key: KeyId) -> Vec<WriteId> {
         self.writes_within(moment, key, |log| log.applied)
     }
 
-    /// From now on, reads show all that is on the disk.
-    pub fn show_disk(&mut self) {
+    /// Makes all persisted entries visible to reads.
+    pub(crate) fn apply_persisted(&mut self) {
         for log in &mut self.logs {
             log.applied = log.persisted;
         }
     }
 
-    /// The writes of a key, if a log counts only up to `length`.
+    /// The writes that make up a key's value. With a log, that is the key's last write among the first `prefix_length` entries.
     fn writes_within(
         &self,
         moment: &Moment<'_>,
         key: KeyId,
-        length: fn(&LogWrites) -> usize,
+        prefix_length: fn(&LogWrites) -> usize,
     ) -> Vec<WriteId> {
-        let Some(log) = self
-            .logs
-            .get(usize::from(moment.structure.partition_of(key).0))
-        else {
-            let its = self.versions.iter().filter(|(of, ..)| *of == key);
-            let mut writes: Vec<WriteId> = its.map(|(.., write)| *write).collect();
+        let partition = moment.structure.partition_of(key);
+        let Some(log) = self.logs.get(usize::from(partition.0)) else {
+            let siblings = (self.versions.iter()).filter(|(stored_key, ..)| *stored_key == key);
+            let mut writes: Vec<WriteId> = siblings.map(|(.., write)| *write).collect();
             sort_by_key(&mut writes, |write| (write.0.into(), 0));
             return writes;
         };
-        let length = length(log).min(log.entries.len());
-        let mut entries = log.entries[..length].iter().flatten();
-        let last = entries.rfind(|write| {
-            moment
-                .index
-                .writes
-                .get(**write)
-                .is_some_and(|it| it.key == key)
-        });
+        let length = prefix_length(log).min(log.entries.len());
+        let mut writes = log.entries[..length].iter().flatten();
+        let last = writes.rfind(|write| moment.index.writes.key_of(**write) == Some(key));
         last.copied().into_iter().collect()
     }
 
-    /// The newest write to the one of these keys that has changed last.
+    /// The newest write to any of `keys`. Without a log, only the key that has changed last counts.
     pub fn last(&self, moment: &Moment<'_>, keys: KeySet) -> Option<WriteId> {
-        let last = self.versions.iter().rfind(|(key, ..)| keys.contains(*key));
-        let keys = keys
-            .iter()
-            .filter(|key| last.is_none_or(|(it, ..)| it == key));
-        keys.flat_map(|key| self.writes(moment, key)).max()
+        let last_stored = self.versions.iter().rfind(|(key, ..)| keys.contains(*key));
+        (keys.iter())
+            .filter(|key| last_stored.is_none_or(|(last_key, ..)| last_key == key))
+            .flat_map(|key| self.writes(moment, key))
+            .max()
     }
 
-    /// Whether reads show all that is on the disk.
+    /// Whether reads see all persisted entries.
     pub fn shows_all(&self) -> bool {
         self.logs.iter().all(|log| log.applied >= log.persisted)
     }
 }
 
 impl LogWrites {
-    fn keep(&mut self, length: usize) {
+    fn truncate(&mut self, length: usize) {
         self.entries.truncate(length);
         (self.persisted, self.applied) = (self.persisted.min(length), self.applied.min(length));
     }
 }
 
 impl Moment<'_> {
-    /// Whether each copy merges a write into what it has.
+    /// Whether replicas merge a write into their value, as for a counter or a set, instead of overwriting the value.
     pub fn merges(&self, write: WriteId) -> bool {
-        let is_change = self
-            .index
-            .writes
-            .get(write)
-            .is_some_and(|it| !matches!(it.change, Change::Set(_)));
-        is_change && self.is_multi_leader() && self.structure.conflicts == Conflicts::Merge
+        let info = self.index.writes.get(write);
+        let is_delta = info.is_some_and(|info| !matches!(info.change, Change::Set(_)));
+        is_delta && self.is_multi_leader() && self.structure.conflicts == Conflicts::Merge
     }
 }

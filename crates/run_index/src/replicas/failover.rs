@@ -1,7 +1,7 @@
-//! The steps of the failovers in a film: the timeout runs out, a new leader is chosen, and the writer is redirected.
+//! Divides each failover into steps: the timeout runs out, a new leader is elected, and the writing client is redirected.
 //!
-//! The caption, the stage and the pacing all ask here, so they agree. The steps come from the whole run, so none is announced
-//! that will not come.
+//! Only a *film* (a run of the playground that shows one payment) has steps. Its captions, picture and pacing all get them
+//! here, so they agree. The steps are derived from the whole run, so none is announced that will not happen.
 
 use std::ops::Range;
 
@@ -14,20 +14,20 @@ use crate::display::DisplayOptions;
 use crate::film::film_start;
 use crate::messages::message::Message;
 
-/// The stretch after a fault or a failover that the playground plays slowly, in microseconds.
+/// How long the playground plays in slow motion after a fault or a failover, in simulated microseconds.
 pub const BEAT_US: u64 = 100_000;
 
-/// The client who is redirected.
+/// The client that writes, and is redirected to the new leader.
 pub const WRITER: Place = Place::Client(ClientId(0));
 
 /// A step of a failover, and when it happens.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct FailoverStep {
-    /// Which step it is.
+    /// Which step this is.
     pub phase: FailoverPhase,
     /// How the failover ends.
     pub outcome: FailoverOutcome,
-    /// When the step lasts, in microseconds.
+    /// When the step starts and ends, in microseconds.
     pub span_us: Range<u64>,
     /// The leader before the failover.
     pub old_leader: NodeId,
@@ -40,28 +40,28 @@ pub struct FailoverStep {
 pub enum FailoverPhase {
     /// The leader is silent, and the timeouts run.
     Timeout,
-    /// The copies vote, or a failover manager compares their logs.
+    /// The replicas vote, or a failover manager compares their logs.
     Election,
-    /// The writer turns to the new leader, unless it is cut off. This lasts until something else happens.
+    /// The writer turns to the new leader, unless it is cut off. This lasts until the next request or other event.
     Redirect,
 }
 
 /// How a failover ends.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum FailoverOutcome {
-    /// This copy leads, and the writer's next write goes there.
+    /// This replica leads, and the writer's next write goes there.
     Redirected(NodeId),
-    /// There is a new leader, but a cut keeps the writer from it, or from hearing of it.
+    /// There is a new leader, but a cut link keeps the writer from reaching it, or from learning of it.
     WriterCutOff,
     /// Nobody takes over.
     NoLeader {
-        /// How many running copies the initiator can reach, itself included.
+        /// How many running replicas the initiator can reach, itself included.
         voters: usize,
     },
 }
 
 impl FailoverOutcome {
-    /// How many steps such a failover has. One that fails is not counted in steps.
+    /// How many steps such a failover has. The steps of a failed one are not numbered, so that gives 0.
     pub fn step_count(self) -> usize {
         match self {
             FailoverOutcome::Redirected(_) => 3,
@@ -78,7 +78,7 @@ impl FailoverStep {
         steps.find(|step| step.span_us.contains(&run.now().0))
     }
 
-    /// All steps of a film with one leader, in order. There are none until the run is known to its end.
+    /// All steps of a film with a single leader, in order. There are none until the run is fully simulated.
     pub fn all(run: &dyn Run) -> Vec<FailoverStep> {
         let (scenario, records) = (run.scenario(), run.records());
         let mut steps = Vec::new();
@@ -88,10 +88,13 @@ impl FailoverStep {
         {
             return steps;
         }
-        let changes: Vec<&Record> = records.iter().filter(|record| is_change(record)).collect();
+        let changes: Vec<&Record> = records
+            .iter()
+            .filter(|record| is_fault_or_recovery(record))
+            .collect();
         for (index, change) in changes.iter().enumerate() {
-            let next = changes.get(index + 1);
-            let end = next.map_or(records.len() - 1, |next| next.seq.index());
+            let next_change = changes.get(index + 1);
+            let end = next_change.map_or(records.len() - 1, |next| next.seq.index());
             let cluster = Cluster {
                 changes: &changes[..=index],
             };
@@ -100,7 +103,7 @@ impl FailoverStep {
         steps
     }
 
-    /// When there is nothing more to see in it, in microseconds. A failover's last step may go on long after that.
+    /// When the step has shown all that happens in it. A failover's last step may last much longer.
     pub fn settled_us(&self) -> u64 {
         match (self.phase, self.outcome) {
             (FailoverPhase::Redirect, _)
@@ -111,29 +114,29 @@ impl FailoverStep {
         }
     }
 
-    /// For a redirect: how far its first [`BEAT_US`] have come at a moment, from 0 to 1. In them, the crown and the wire move.
+    /// For a redirect: the progress of the switch to the new leader, from 0 to 1. The switch takes the first [`BEAT_US`].
     pub fn redirect_progress(&self, now_us: u64) -> Option<f64> {
-        let share = (now_us - self.span_us.start) as f64 / BEAT_US as f64;
-        (self.phase == FailoverPhase::Redirect).then_some(share.min(1.0))
+        let fraction = (now_us - self.span_us.start) as f64 / BEAT_US as f64;
+        (self.phase == FailoverPhase::Redirect).then_some(fraction.min(1.0))
     }
 }
 
-/// The nodes and links after some crashes, restarts, cuts and heals.
+/// The state of nodes and links after a sequence of crashes, restarts, cuts and heals.
 #[derive(Clone, Copy)]
 struct Cluster<'a> {
     changes: &'a [&'a Record],
 }
 
 impl Cluster<'_> {
-    fn is_down(self, node: NodeId) -> bool {
-        let last = (self.changes.iter().rev()).find_map(|change| match change.kind {
-            Kind::Crashed { node: other, .. } if other == node => Some(true),
-            Kind::Restarted { node: other } if other == node => Some(false),
-            _ => None,
+    fn is_down(self, replica: NodeId) -> bool {
+        let last = self.changes.iter().rfind(|change| match change.kind {
+            Kind::Crashed { node, .. } | Kind::Restarted { node } => node == replica,
+            _ => false,
         });
-        last == Some(true)
+        last.is_some_and(|change| matches!(change.kind, Kind::Crashed { .. }))
     }
 
+    /// Whether the link between `place` and `node` is cut in either direction.
     fn is_cut(self, place: Place, node: NodeId) -> bool {
         let node = Place::Node(node);
         let last = self.changes.iter().rfind(|change| match change.kind {
@@ -148,6 +151,8 @@ impl Cluster<'_> {
 }
 
 /// Adds the steps that follow the last change of `cluster`. `records` go from that change to the next one.
+///
+/// Returns `None` if no failover follows.
 fn add_steps(
     run: &dyn Run,
     cluster: Cluster<'_>,
@@ -179,17 +184,19 @@ fn add_steps(
             }
         }
         None => {
-            let reached_from = |node| {
-                let copies = structure.replicas().filter(|copy| !cluster.is_down(*copy));
-                (copies.filter(|copy| !cluster.is_cut(Place::Node(node), *copy))).count()
+            let reachable_count = |node| {
+                let running = structure.replicas().filter(|peer| !cluster.is_down(*peer));
+                (running.filter(|peer| !cluster.is_cut(Place::Node(node), *peer))).count()
             };
             // A leader with a majority needs no successor, and an election that the next change interrupts has not failed.
-            if !is_leader_down && reached_from(old_leader) >= structure.majority()
-                || end_us - election_us < run.scenario().settings.failure_timeout_us / 2
-            {
+            let keeps_majority =
+                !is_leader_down && reachable_count(old_leader) >= structure.majority();
+            let is_interrupted =
+                end_us - election_us < run.scenario().settings.failure_timeout_us / 2;
+            if keeps_majority || is_interrupted {
                 return None;
             }
-            let voters = reached_from(initiator);
+            let voters = reachable_count(initiator);
             FailoverOutcome::NoLeader { voters }
         }
     };
@@ -205,25 +212,25 @@ fn add_steps(
             });
         }
     };
-    // The fault comes first. One from before the payment also leaves time for that.
-    let timeout_us = if change.at.0 > start_us {
+    // The timeout step leaves time to show the fault first, or the payment if the fault came before it.
+    let timeout_start_us = if change.at.0 > start_us {
         change.at.0 + BEAT_US
     } else {
         start_us + (election_us - start_us) / 4
     };
     if matches!(change.kind, Kind::Crashed { .. } | Kind::Cut { .. }) {
-        add(FailoverPhase::Timeout, timeout_us..election_us);
+        add(FailoverPhase::Timeout, timeout_start_us..election_us);
     }
-    let next_news_us = |after_us| {
+    let step_end_us = |after_us| {
         let mut later = records.iter().filter(|record| record.at.0 > after_us);
         later
-            .find(|record| is_news(record))
+            .find(|record| ends_last_step(record))
             .map_or(end_us, |record| record.at.0)
     };
-    let election_end_us = promoted.map_or_else(|| next_news_us(election_us), |(_, at_us)| at_us);
+    let election_end_us = promoted.map_or_else(|| step_end_us(election_us), |(_, at_us)| at_us);
     add(FailoverPhase::Election, election_us..election_end_us);
     if promoted.is_some() {
-        let until_us = next_news_us(promoted_us + BEAT_US);
+        let until_us = step_end_us(promoted_us + BEAT_US);
         add(FailoverPhase::Redirect, promoted_us..until_us);
     }
     Some(())
@@ -238,22 +245,22 @@ pub fn is_of_election(message: &Message) -> bool {
     )
 }
 
-fn is_change(record: &Record) -> bool {
+fn is_fault_or_recovery(record: &Record) -> bool {
     matches!(
         record.kind,
         Kind::Crashed { .. } | Kind::Restarted { .. } | Kind::Cut { .. } | Kind::Healed { .. }
     )
 }
 
-/// Whether the film turns to something else with a record.
-fn is_news(record: &Record) -> bool {
+/// Whether a record takes the focus from a failover, and so ends its last step.
+fn ends_last_step(record: &Record) -> bool {
     matches!(
         record.kind,
         Kind::Invoked { .. } | Kind::Ended { .. } | Kind::FellBack { .. }
     )
 }
 
-/// The new leader of the first partition, and since when it leads.
+/// The replica that a record makes the leader of the first partition, and the time of that.
 fn promotion(record: &Record) -> Option<(NodeId, u64)> {
     match record.kind {
         Kind::Promoted {
@@ -265,7 +272,7 @@ fn promotion(record: &Record) -> Option<(NodeId, u64)> {
     }
 }
 
-/// Who asks for votes or logs, and when. A pre-vote counts, because it too follows a timeout.
+/// The node that asks for votes or logs in a record, and when it does. A pre-vote counts, because it too follows a timeout.
 fn election_start(record: &Record) -> Option<(NodeId, u64)> {
     match record.kind {
         Kind::Sent {

@@ -1,4 +1,4 @@
-//! Who leads at the cursor.
+//! Who leads each partition at the cursor (the playback position), and the logs of leaders and followers.
 
 use replication::primitives::ids::{NodeId, PartitionId};
 use replication::run::{EntryView, LogView, NodeView, Role};
@@ -6,62 +6,61 @@ use replication::trace::Kind;
 
 use crate::moment::Moment;
 
-/// The log of the leader or, if there is none, that of the last one.
+/// The log of a partition's leader or, if it has none, of its last leader.
 #[derive(Clone, Copy)]
 pub struct LeaderLog<'a> {
+    /// The replica that has the log.
     pub node: NodeId,
+    /// The log.
     pub log: &'a LogView,
-    /// Whether its owner leads now.
+    /// Whether that replica still leads.
     pub leads: bool,
 }
 
 impl Moment<'_> {
-    /// Whether the managers keep a lock for the leader.
+    /// Whether the failover managers keep a lock for the leader.
     pub fn has_leader_lock(&self) -> bool {
         self.options().leader_lock && self.structure.managers > 0
     }
 
-    /// The leader. If several running replicas believe that they lead, it is the one with the highest epoch.
+    /// A partition's leader and its log. If several running replicas believe that they lead, the highest epoch wins.
     pub fn leader(&self, partition: PartitionId) -> Option<(NodeId, &LogView)> {
-        let leads = |node: &&NodeView| {
-            node.up
-                && self
-                    .log_of(node, partition)
-                    .is_some_and(|log| log.role == Role::Leader)
-        };
-        let epoch = |node: &&NodeView| self.log_of(node, partition).map_or(0, |log| log.epoch);
-        let leader = self.replicas().filter(leads).max_by_key(epoch)?;
-        self.log_of(leader, partition).map(|log| (leader.id, log))
+        (self.replicas().filter(|node| node.up))
+            .filter_map(|node| Some((node.id, self.log_of(node, partition)?)))
+            .filter(|(_, log)| log.role == Role::Leader)
+            .max_by_key(|(_, log)| log.epoch)
     }
 
-    /// The members of the in-sync set as bits, as its leader knows them. At first, all replicas are members.
+    /// The members of the in-sync set as a bit set, as the leader knows them. At first, all replicas are members.
     pub fn in_sync_members(&self) -> u16 {
-        let set = self.last_state_change(|kind| matches!(kind, Kind::InSync { .. }));
-        match set.map(|record| record.kind) {
+        let last_change = self.last_state_change(|kind| matches!(kind, Kind::InSync { .. }));
+        match last_change.map(|record| record.kind) {
             Some(Kind::InSync { members, .. }) => members,
             _ => (1 << self.structure.nodes) - 1,
         }
     }
 
-    /// The members of a chain from its head to its tail, after so many records. `None` if there is no chain.
+    /// For chain replication: the members from head to tail, after `happened` records. `None` for other protocols.
     pub fn chain(&self, happened: usize) -> Option<Vec<NodeId>> {
         if !self.run.scenario().is_chain() {
             return None;
         }
         let mut chain: Vec<NodeId> = self.structure.replicas().collect();
-        let turns = self.index.events.state_changes().iter();
-        for seq in turns.take_while(|seq| seq.index() < happened) {
+        let changes = self.index.events.state_changes().iter();
+        for seq in changes.take_while(|seq| seq.index() < happened) {
             if let Kind::InSync { members, .. } = self.record(*seq)?.kind {
                 let is_member = |node: &NodeId| members & node.bit() != 0;
                 chain.retain(is_member);
-                let all = self.structure.replicas().filter(is_member);
-                let joined: Vec<NodeId> = all.filter(|node| !chain.contains(node)).collect();
+                // New members join at the tail.
+                let is_new = |node: &NodeId| is_member(node) && !chain.contains(node);
+                let joined: Vec<NodeId> = self.structure.replicas().filter(is_new).collect();
                 chain.extend(joined);
             }
         }
         Some(chain)
     }
 
+    /// Whether a replica leads any partition, or is one of the leaders of a multi-leader system.
     pub fn is_leader(&self, node: NodeId) -> bool {
         if self.is_multi_leader() {
             let view = self.nodes().get(usize::from(node.0));
@@ -73,7 +72,7 @@ impl Moment<'_> {
         })
     }
 
-    /// Whether it believes that it leads, although there is a leader with a higher epoch.
+    /// Whether a running replica believes that it leads, although there is a leader with a higher epoch.
     pub fn is_deposed(&self, node: &NodeView) -> bool {
         node.up
             && node.logs.iter().any(|log| {
@@ -82,7 +81,7 @@ impl Moment<'_> {
             })
     }
 
-    /// The log with which the others are compared.
+    /// The log of a partition's leader or, if it has none, of the replica that was promoted last.
     pub fn last_leader_log(&self, partition: PartitionId) -> Option<LeaderLog<'_>> {
         if let Some((node, log)) = self.leader(partition) {
             return Some(LeaderLog {
@@ -91,35 +90,34 @@ impl Moment<'_> {
                 leads: true,
             });
         }
-        let turns = self.index.events.state_changes();
-        let before = turns.partition_point(|seq| seq.index() < self.happened);
-        let last = turns[..before].iter().rev().find_map(|seq| {
-            let Kind::Promoted {
-                node, partition: p, ..
-            } = self.record(*seq)?.kind
-            else {
-                return None;
-            };
-            (p == partition).then_some(node)
+        let mut newest_first = self.state_changes().rev();
+        let node = newest_first.find_map(|record| match record.kind {
+            Kind::Promoted {
+                node,
+                partition: led,
+                ..
+            } if led == partition => Some(node),
+            _ => None,
         })?;
-        let log = self.log(last, partition)?;
         Some(LeaderLog {
-            node: last,
-            log,
+            node,
+            log: self.log(node, partition)?,
             leads: false,
         })
     }
 
+    /// A replica's log of a partition, by the replica's ID.
     pub fn log(&self, node: NodeId, partition: PartitionId) -> Option<&LogView> {
         self.log_of(self.nodes().get(usize::from(node.0))?, partition)
     }
 
+    /// A replica's log of a partition. `None` in a system without logs.
     pub fn log_of<'b>(&self, node: &'b NodeView, partition: PartitionId) -> Option<&'b LogView> {
         node.logs.get(usize::from(partition.0))
     }
 }
 
-/// The entry at an index, if it is in the visible part of the log.
+/// The entry at a log index, if it is in the log's tail. A [`LogView`] has only those last entries.
 pub fn entry_at(log: &LogView, index: u32) -> Option<&EntryView> {
     let first = log.tail.first()?.position.index;
     log.tail.get(index.checked_sub(first)? as usize)

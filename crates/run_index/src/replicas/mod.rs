@@ -1,13 +1,13 @@
-//! What the replicas have at the cursor, and who leads.
+//! The state of the replicas: what they store, how far they lag, and who leads.
 
 mod agreement;
-pub(crate) mod behind;
+pub(crate) mod causal;
 pub(crate) mod contents;
-pub(crate) mod copies;
+pub(crate) mod durability;
 pub(crate) mod failover;
-pub(crate) mod freshness;
 pub(crate) mod health;
+pub(crate) mod lag;
 pub(crate) mod leaders;
-pub(crate) mod leadership;
-pub(crate) mod unshown;
-pub(crate) mod vectors;
+pub(crate) mod roles;
+mod staleness;
+mod unapplied;

@@ -1,4 +1,5 @@
-//! Hand-overs between clients, as they went in a run.
+//! The times of hand-overs. In a *hand-over*, one client notifies another when its request succeeds, as with a job or a
+//! redirect. The receiver waits for that before its next step.
 
 use replication::primitives::ids::OpId;
 use replication::scenario::{Does, Handover};
@@ -6,40 +7,38 @@ use replication::trace::Seq;
 
 use crate::moment::Moment;
 
-/// A hand-over that has left its sender, before or after the cursor.
+/// A hand-over that is sent in the simulated part of the run, before or after the cursor.
 #[derive(Clone, Copy)]
 pub struct SentHandover {
+    /// The hand-over as the scenario declares it.
     pub plan: Handover,
-    /// The end of the sender's operation.
+    /// The record that ended the sender's request.
     pub left: Seq,
+    /// The time of that record.
     pub left_us: u64,
+    /// When the hand-over reaches the receiver.
     pub arrives_us: u64,
 }
 
 impl Moment<'_> {
-    /// The hand-over that a step waits for, if it leaves in the known part of the run.
+    /// The hand-over that the request `op` waits for, if it is sent.
     pub fn handed_to(&self, op: OpId) -> Option<SentHandover> {
         self.handed(self.run.scenario().handover(op)?)
     }
 
-    /// The same for a hand-over of the scenario.
+    /// When a hand-over of the scenario is sent and arrives. `None` if the sender's request fails or has not ended.
     pub fn handed(&self, plan: Handover) -> Option<SentHandover> {
-        let end = self
-            .index
-            .requests
-            .get(plan.from)?
-            .end
-            .filter(|end| !end.has_failed())?;
-        let Does::Steps(steps) = &self.run.scenario().clients[usize::from(plan.to.client.0)].does
-        else {
+        let sender_request = self.index.requests.get(plan.from)?;
+        let end = sender_request.end.filter(|end| !end.has_failed())?;
+        let receiver = &self.run.scenario().clients[usize::from(plan.to.client.0)];
+        let Does::Steps(steps) = &receiver.does else {
             return None;
         };
-        let (left, left_us) = (end.seq, end.at_us);
         Some(SentHandover {
             plan,
-            left,
-            left_us,
-            arrives_us: left_us + steps[plan.to.number as usize].wait_us,
+            left: end.seq,
+            left_us: end.at_us,
+            arrives_us: end.at_us + steps[plan.to.number as usize].wait_us,
         })
     }
 }

@@ -24,7 +24,7 @@ struct ClientRequests {
 /// A client's read or write.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Request {
-    /// Its ID.
+    /// The request's ID.
     pub op: OpId,
     /// What the client asked for.
     pub action: Action,
@@ -213,7 +213,7 @@ impl Request {
         matches!(self.action, Action::Write { .. })
     }
 
-    /// Its end, if that is among the first `happened` records.
+    /// The request's end, if that is among the first `happened` records.
     pub fn end_within(&self, happened: usize) -> Option<RequestEnd> {
         self.end.filter(|end| end.seq.index() < happened)
     }
@@ -236,4 +236,15 @@ impl Request {
         let by_replica = matching.clone().rfind(|lookup| lookup.node == replica);
         by_replica.or_else(|| matching.next()).copied()
     }
+}
+
+/// Whether a record is the start of a write request.
+pub(crate) fn starts_write(record: &Record) -> bool {
+    matches!(
+        record.kind,
+        Kind::Invoked {
+            action: Action::Write { .. },
+            ..
+        }
+    )
 }

@@ -1,7 +1,6 @@
-//! Requests: when they start and end, and how far each has come.
+//! The clients' requests: when they start and end, and how far each has come.
 
-pub(crate) mod clocks;
-pub(crate) mod exchange;
+pub(crate) mod ack_quorum;
 pub(crate) mod handovers;
 pub(crate) mod index;
-pub(crate) mod waits;
+pub(crate) mod progress;

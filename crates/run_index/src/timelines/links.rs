@@ -1,24 +1,25 @@
-//! Which links are cut over time, and the sides into which that splits the network.
+//! Which network links are cut over time, and the sides into which they split the cluster.
 
-use replication::primitives::ids::{ClientId, NodeId, Place, Places};
+use replication::primitives::ids::{ClientId, Place, Places};
 use replication::trace::{Kind, Record};
 
-use super::Timeline;
+use super::timeline::Timeline;
+use crate::display::real_proxy;
 use crate::moment::Moment;
 
-/// The links that are cut.
+/// The links that are cut at one time. A link connects two [`Place`]s, which are nodes or clients.
 #[derive(Clone, Default, PartialEq)]
 pub struct Cuts {
-    /// Each has its sender and its receiver.
+    /// The sender and receiver of each.
     links: Vec<(Place, Place)>,
-    /// The copies and people on each side of a split, but for the side with the most copies. Empty if nothing is split off.
-    pub minorities: Vec<Places>,
+    /// The replicas and clients on each side of a split, except the side with the most replicas. Empty without a split.
+    minorities: Vec<Places>,
 }
 
 impl Cuts {
-    /// Whether the link between two places is cut in any direction.
-    pub fn separates(&self, one: Place, other: Place) -> bool {
-        self.links.contains(&(one, other)) || self.links.contains(&(other, one))
+    /// Whether the link between `a` and `b` is cut in either direction.
+    pub fn separates(&self, a: Place, b: Place) -> bool {
+        self.links.contains(&(a, b)) || self.links.contains(&(b, a))
     }
 
     /// Whether no link is cut.
@@ -26,32 +27,32 @@ impl Cuts {
         self.links.is_empty()
     }
 
-    /// The index of the minority that a place is in.
+    /// The index of the minority side that a node or client is on, if it is split off.
     pub fn minority_of(&self, place: Place) -> Option<usize> {
         self.minorities.iter().position(|side| side.contains(place))
     }
 }
 
-/// Takes in the next record, and returns whether it is about links.
-pub(super) fn take(timeline: &mut Timeline<Cuts>, moment: &Moment<'_>, record: &Record) -> bool {
-    let (Kind::Cut { from, to, .. } | Kind::Healed { from, to }) = record.kind else {
-        return false;
+/// Adds the next record of the trace to the timeline. Returns whether it cuts or heals links.
+pub(super) fn add(timeline: &mut Timeline<Cuts>, moment: &Moment<'_>, record: &Record) -> bool {
+    let (from, to, both_ways) = match record.kind {
+        Kind::Cut {
+            from,
+            to,
+            both_ways,
+        } => (from, to, both_ways),
+        Kind::Healed { from, to } => (from, to, true),
+        _ => return false,
     };
     let mut cuts = timeline.last().clone();
-    for (one, other) in from
-        .iter()
-        .flat_map(|one| to.iter().map(move |other| (one, other)))
-    {
-        let both = [(one, other), (other, one)];
-        let directions = match record.kind {
-            Kind::Cut {
-                both_ways: false, ..
-            } => &both[..1],
-            _ => &both[..],
-        };
-        cuts.links.retain(|link| !directions.contains(link));
-        if matches!(record.kind, Kind::Cut { .. }) && one != other {
-            cuts.links.extend(directions);
+    for sender in from.iter() {
+        for receiver in to.iter() {
+            let both = [(sender, receiver), (receiver, sender)];
+            let affected = if both_ways { &both[..] } else { &both[..1] };
+            cuts.links.retain(|link| !affected.contains(link));
+            if matches!(record.kind, Kind::Cut { .. }) && sender != receiver {
+                cuts.links.extend(affected);
+            }
         }
     }
     cuts.minorities = minorities(moment, &cuts);
@@ -59,46 +60,51 @@ pub(super) fn take(timeline: &mut Timeline<Cuts>, moment: &Moment<'_>, record: &
     true
 }
 
-/// The connected groups of copies but the largest, each with the people who reach no other group.
+/// All connected components of replicas except the largest, each with the clients that reach no other component.
+/// Clients that reach no replica form one more side.
 fn minorities(moment: &Moment<'_>, cuts: &Cuts) -> Vec<Places> {
-    let mut sides: Vec<Places> = Vec::new();
-    for node in moment.structure.replicas() {
-        let mut side = Places::default();
-        side.insert(Place::Node(node));
-        sides.retain(|other| {
-            let is_linked = other
-                .iter()
-                .any(|copy| !cuts.separates(copy, Place::Node(node)));
-            side.nodes |= if is_linked { other.nodes } else { 0 };
-            !is_linked
-        });
-        sides.push(side);
-    }
-    let proxy = moment
-        .structure
-        .proxy()
-        .filter(|_| !moment.run.scenario().clients_coordinate());
-    let reaches = |person: Place, copy: NodeId| match proxy.map(Place::Node) {
-        Some(proxy) => !cuts.separates(person, proxy) && !cuts.separates(proxy, Place::Node(copy)),
-        None => !cuts.separates(person, Place::Node(copy)),
+    let mut sides = connected_components(moment, cuts);
+    let scenario = moment.run.scenario();
+    let proxy = real_proxy(scenario).map(Place::Node);
+    let reaches = |client: Place, replica: Place| match proxy {
+        Some(proxy) => !cuts.separates(client, proxy) && !cuts.separates(proxy, replica),
+        None => !cuts.separates(client, replica),
     };
-    let mut alone = Places::default();
-    for person in
-        (0..moment.run.scenario().clients.len() as u8).map(|id| Place::Client(ClientId(id)))
-    {
-        let reached = moment
-            .structure
-            .replicas()
-            .filter(|copy| reaches(person, *copy));
-        let reached = reached.fold(0, |bits, copy| bits | copy.bit());
-        match sides.iter_mut().find(|side| reached & !side.nodes == 0) {
-            _ if reached == 0 => alone.insert(person),
-            Some(side) => side.insert(person),
-            None => {}
+    let mut isolated = Places::default();
+    for client in (0..scenario.clients.len() as u8).map(|id| Place::Client(ClientId(id))) {
+        let reached_bits = (moment.structure.replicas())
+            .filter(|replica| reaches(client, Place::Node(*replica)))
+            .fold(0, |bits, replica| bits | replica.bit());
+        if reached_bits == 0 {
+            isolated.insert(client);
+        } else if let Some(side) = sides
+            .iter_mut()
+            .find(|side| reached_bits & !side.nodes == 0)
+        {
+            side.insert(client);
         }
     }
     let largest = (0..sides.len()).max_by_key(|index| sides[*index].nodes.count_ones());
     sides.remove(largest.expect("there is a copy"));
-    sides.extend((alone.clients != 0).then_some(alone));
+    sides.extend((isolated.clients != 0).then_some(isolated));
     sides
+}
+
+/// The groups of replicas that can reach each other, directly or through other replicas.
+fn connected_components(moment: &Moment<'_>, cuts: &Cuts) -> Vec<Places> {
+    let mut components: Vec<Places> = Vec::new();
+    for replica in moment.structure.replicas().map(Place::Node) {
+        let mut merged = Places::default();
+        merged.insert(replica);
+        // The replica's component absorbs each earlier one to which it has a link.
+        components.retain(|earlier| {
+            let is_linked = (earlier.iter()).any(|member| !cuts.separates(member, replica));
+            if is_linked {
+                merged.nodes |= earlier.nodes;
+            }
+            !is_linked
+        });
+        components.push(merged);
+    }
+    components
 }

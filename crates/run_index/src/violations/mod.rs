@@ -1,5 +1,5 @@
-//! The violations of a run: which ones it is about, and who takes part in them.
+//! Violations of promises (consistency guarantees): which ones are relevant to a run, and who is involved in them.
 
-pub(crate) mod focus;
-pub(crate) mod harm;
-pub(crate) mod subjects;
+pub(crate) mod participants;
+pub(crate) mod reads;
+pub(crate) mod relevance;

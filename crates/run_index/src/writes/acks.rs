@@ -1,4 +1,6 @@
 //! The newest acknowledged writes to each key, at every moment of a run.
+//!
+//! Methods that take `happened` answer for the moment after that many records of the trace.
 
 use replication::facts::{Frontier, Versioned, grown};
 use replication::primitives::ids::{
@@ -58,7 +60,7 @@ impl Versioned for Acked {
 
 impl AckIndex {
     /// The frontier of a key. `None` before its first acknowledgement.
-    pub fn frontier(&self, key: KeyId, happened: usize) -> Option<&AckFrontier> {
+    pub(crate) fn frontier(&self, key: KeyId, happened: usize) -> Option<&AckFrontier> {
         self.frontiers(key, happened).last()
     }
 
@@ -119,14 +121,14 @@ impl AckIndex {
         let (seq, at_us) = (record.seq, record.at.0);
         let mut acked =
             (acks.frontiers.last()).map_or_else(Frontier::default, |last| last.acked.clone());
-        if acked.insert(Acked {
+        let has_advanced = acked.insert(Acked {
             seq,
             at_us,
             version,
             write,
             by: node,
-        }) || merged.is_some()
-        {
+        });
+        if has_advanced || merged.is_some() {
             acks.frontiers.push(AckFrontier { seq, acked, merged });
         }
     }

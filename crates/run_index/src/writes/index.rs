@@ -1,4 +1,6 @@
 //! The writes of a run: the value that each one makes, its log entry, and the replicas that stored it.
+//!
+//! Methods that take `happened` answer for the moment after that many records of the trace.
 
 use replication::facts::grown;
 use replication::primitives::ids::{
@@ -65,6 +67,10 @@ impl WriteIndex {
         self.writes.get(write.0 as usize)?.as_ref()
     }
 
+    pub(crate) fn key_of(&self, write: WriteId) -> Option<KeyId> {
+        self.get(write).map(|info| info.key)
+    }
+
     /// The write that this one retries, if a leader has recognised that.
     pub fn original_of(&self, retry: WriteId, happened: usize) -> Option<WriteId> {
         let duplicate = self
@@ -108,7 +114,7 @@ impl WriteIndex {
     }
 
     /// How many times a replica's disk has been lost or replaced.
-    pub fn wipe_count(&self, node: NodeId, happened: usize) -> u8 {
+    fn wipe_count(&self, node: NodeId, happened: usize) -> u8 {
         let wipes = (self.disk_wipes.iter()).take_while(|(seq, _)| seq.index() < happened);
         wipes
             .filter(|(_, wiped)| *wiped == node)
@@ -117,7 +123,7 @@ impl WriteIndex {
     }
 
     /// Without a log: each write, with the record that first sent it to a replica or stored it on one.
-    pub fn replicated(&self) -> &[(Seq, WriteId)] {
+    pub(crate) fn replicated(&self) -> &[(Seq, WriteId)] {
         &self.replicated
     }
 
@@ -220,11 +226,11 @@ impl WriteIndex {
     /// such as `RAND()` for itself, so then only the one that acknowledged the write counts.
     fn learn_value(&mut self, held: Held, is_acknowledger: impl Fn(WriteId) -> bool) {
         if let Some(write) = held.write
-            && let Some(Some(facts)) = self.writes.get_mut(write.0 as usize)
-            && facts.value.is_none()
-            && (!matches!(facts.change, Change::Call(_)) || is_acknowledger(write))
+            && let Some(Some(info)) = self.writes.get_mut(write.0 as usize)
+            && info.value.is_none()
+            && (!matches!(info.change, Change::Call(_)) || is_acknowledger(write))
         {
-            facts.value = Some(held.value);
+            info.value = Some(held.value);
         }
     }
 
@@ -252,9 +258,9 @@ impl WriteIndex {
         log.push((position, write));
         if let Some(write) = write
             && let Some(value) = self.compute_value(scenario, (node, partition), write)
-            && let Some(facts) = &mut self.writes[write.0 as usize]
+            && let Some(info) = &mut self.writes[write.0 as usize]
         {
-            facts.value = Some(value);
+            info.value = Some(value);
         }
     }
 
@@ -265,17 +271,17 @@ impl WriteIndex {
         log: (NodeId, PartitionId),
         write: WriteId,
     ) -> Option<Value> {
-        let facts = self.get(write)?;
-        if facts.value.is_some() || matches!(facts.change, Change::Call(_)) {
+        let info = self.get(write)?;
+        if info.value.is_some() || matches!(info.change, Change::Call(_)) {
             return None;
         }
         let earlier_entries = self.logs.get(log)?.iter().rev().skip(1);
         let mut earlier_writes = earlier_entries.filter_map(|(_, write)| self.get((*write)?));
-        let before = match earlier_writes.find(|earlier| earlier.key == facts.key) {
+        let before = match earlier_writes.find(|earlier| earlier.key == info.key) {
             Some(previous) => previous.value?,
-            None => initial_value(scenario, facts.key),
+            None => initial_value(scenario, info.key),
         };
-        Some(facts.change.applied_to(before))
+        Some(info.change.applied_to(before))
     }
 }
 

@@ -1,4 +1,6 @@
-//! The role of each copy at the cursor. Crowns, names and the sentence about a missing leader all come from it.
+//! The role of each replica at the cursor (the playback position), and whether a leader is missing.
+//!
+//! Everything that names or marks a leader gets the role here, so that it all agrees.
 
 use replication::primitives::ids::{NodeId, PartitionId};
 use replication::run::Run;
@@ -9,24 +11,24 @@ use crate::moment::Moment;
 /// Who leads at the cursor.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Leadership {
-    /// The role of each copy.
+    /// The role of each replica, by ID.
     pub roles: Vec<CopyRole>,
-    /// Whether a leader is missing.
+    /// `None` unless a leader is missing.
     pub vacancy: Option<Vacancy>,
 }
 
-/// What a copy is at the cursor.
+/// A replica's role at the cursor.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum CopyRole {
-    /// It leads every partition, or its region.
+    /// Leads every partition, or its region.
     Leader,
-    /// It leads this partition, but not all of them.
+    /// Leads this partition, but not all of them.
     PartitionLeader(PartitionId),
-    /// It believes that it leads, but there is a newer leader.
+    /// Believes that it leads, but there is a newer leader.
     Deposed,
-    /// It was the last leader, and has crashed. Nobody leads.
+    /// Was the last leader, and has crashed. Nobody leads.
     CrashedLeader,
-    /// It follows, or there are no leaders.
+    /// Follows a leader, or is part of a leaderless system.
     Follower,
 }
 
@@ -40,7 +42,7 @@ pub enum Vacancy {
 }
 
 impl Leadership {
-    /// That at a run's cursor.
+    /// The roles at the cursor of `run`.
     pub fn at(run: &dyn Run, index: &RunIndex) -> Self {
         let moment = Moment::new(run, index);
         let roles = moment.structure.replicas().map(|node| moment.role(node));
@@ -52,8 +54,9 @@ impl Leadership {
 }
 
 impl Moment<'_> {
+    /// A replica's role.
     pub fn role(&self, node: NodeId) -> CopyRole {
-        let view = &self.nodes()[usize::from(node.0)];
+        let view = self.node(node);
         let leads = |partition: &PartitionId| {
             if self.is_multi_leader() {
                 view.up && self.is_leader(node)
@@ -62,7 +65,7 @@ impl Moment<'_> {
                     .is_some_and(|(leader, _)| leader == node)
             }
         };
-        let was_last = || {
+        let was_last_leader = || {
             self.last_leader_log(PartitionId(0))
                 .is_some_and(|last| last.node == node)
         };
@@ -70,13 +73,14 @@ impl Moment<'_> {
             Some(_) if self.partitions().all(|partition| leads(&partition)) => CopyRole::Leader,
             Some(partition) => CopyRole::PartitionLeader(partition),
             None if self.is_deposed(view) => CopyRole::Deposed,
-            None if !view.up && self.vacancy() == Some(Vacancy::Total) && was_last() => {
+            None if !view.up && self.vacancy() == Some(Vacancy::Total) && was_last_leader() => {
                 CopyRole::CrashedLeader
             }
             None => CopyRole::Follower,
         }
     }
 
+    /// Where a leader is missing, if anywhere.
     pub fn vacancy(&self) -> Option<Vacancy> {
         let is_vacant = |partition| self.has_logs() && self.leader(partition).is_none();
         if self.partitions().all(is_vacant) {
