@@ -1,4 +1,7 @@
-//! Puts frames together as a small GIF. A frame has only the rectangle that has changed, and is transparent where nothing has.
+//! Encodes frames as a small animated GIF, within a size budget.
+//!
+//! A frame holds only the rectangle that has changed, and is transparent where nothing has. For each frame, the caller asks
+//! [`Animation::has_room_for`], if so paints it and calls [`Animation::show`], and in any case calls [`Animation::wait`].
 
 #![forbid(unsafe_code)]
 
@@ -6,14 +9,15 @@ mod palette;
 
 use gif::{DisposalMethod, Encoder, EncodingError, Frame, Repeat};
 
-use palette::{Palette, SAME};
+use palette::{Palette, TRANSPARENT};
 
-/// The size that a GIF aims to stay below, in bytes, if it has at most this many pixels. A larger one gets more.
-const BUDGET: (u64, u64) = (900_000, 800 * 640);
-/// A frame that is needed gets this many shares of the budget, because it has new words. Any other gets one.
-const NEEDED_SHARES: u64 = 8;
+/// The size that a GIF of up to [`BUDGET_PIXELS`] aims to stay below. A larger one gets proportionally more.
+const BUDGET_BYTES: u64 = 900_000;
+const BUDGET_PIXELS: u64 = 800 * 640;
+/// A required frame gets this many shares of the budget, because it has new text. Any other gets one.
+const REQUIRED_SHARES: u64 = 8;
 
-/// When a frame of a GIF is shown.
+/// How long a frame is shown, and whether it may be dropped.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct FrameTiming {
     /// For how long, in milliseconds.
@@ -27,94 +31,99 @@ pub struct Animation {
     palette: Palette,
     /// The frames so far, compressed.
     frames: Vec<Frame<'static>>,
-    /// The pixels of the last frame, and how many are in a row.
-    shown: (Vec<[u8; 4]>, usize),
-    /// The shares of the budget: those of the frames so far, and those of all.
-    shares: (u64, u64),
+    /// The RGBA pixels of the latest frame.
+    canvas: Vec<[u8; 4]>,
+    width: usize,
+    /// The shares of the budget that belong to the frames so far.
+    elapsed_shares: u64,
+    total_shares: u64,
 }
 
 impl Animation {
-    /// An empty one. Only [`has_room_for`](Animation::has_room_for) needs the timings of the frames to come.
+    /// Starts an animation. `timings` are those of all frames to come, and only serve to divide the budget.
     pub fn new(timings: &[FrameTiming]) -> Animation {
         Animation {
             palette: Palette::new(),
             frames: Vec::new(),
-            shown: (Vec::new(), 1),
-            shares: (0, timings.iter().copied().map(shares).sum()),
+            canvas: Vec::new(),
+            width: 1,
+            elapsed_shares: 0,
+            total_shares: timings.iter().copied().map(shares).sum(),
         }
     }
 
-    /// Whether the next frame is to be painted. A busy run gets fewer frames, and takes the same time.
+    /// Whether the next frame is required, or the budget allows it. A busy animation gets fewer frames, and takes the same time.
     pub fn has_room_for(&self, timing: FrameTiming) -> bool {
-        let budget = BUDGET.0 * BUDGET.1.max(self.shown.0.len() as u64) / BUDGET.1;
+        let budget = BUDGET_BYTES * BUDGET_PIXELS.max(self.canvas.len() as u64) / BUDGET_PIXELS;
         let spent: usize = self.frames.iter().map(|frame| frame.buffer.len()).sum();
-        timing.is_needed || spent as u64 <= budget * self.shares.0 / self.shares.1.max(1)
+        timing.is_needed || spent as u64 <= budget * self.elapsed_shares / self.total_shares.max(1)
     }
 
-    /// Shows these pixels next: red, green, blue and alpha of each, in rows of `width` pixels.
+    /// Adds a frame from RGBA bytes, in rows of `width` pixels. If nothing has changed, no frame is added.
     pub fn show(&mut self, pixels: &[u8], width: usize) {
-        let new = pixels.as_chunks::<4>().0;
-        // Nothing that is painted is transparent, so each pixel of the first frame is new.
-        self.shown.0.resize(new.len(), [0; 4]);
-        let rows = new
-            .chunks(width)
-            .zip(self.shown.0.chunks(width))
-            .enumerate();
+        let pixels = pixels.as_chunks::<4>().0;
+        // Nothing that is painted is transparent, so each pixel of the first frame counts as changed.
+        self.canvas.resize(pixels.len(), [0; 4]);
         let mut changed = Vec::new();
-        for (y, (new, old)) in rows.filter(|(_, (new, old))| new != old) {
-            let pairs = new.iter().zip(old).enumerate();
-            let pairs = pairs.filter(|(_, (new, old))| new != old);
-            changed
-                .extend(pairs.map(|(x, ([red, green, blue, _], _))| (x, y, [*red, *green, *blue])));
+        let rows = pixels
+            .chunks(width)
+            .zip(self.canvas.chunks(width))
+            .enumerate();
+        for (y, (new_row, old_row)) in rows.filter(|(_, (new, old))| new != old) {
+            for (x, (new, old)) in new_row.iter().zip(old_row).enumerate() {
+                if new != old {
+                    let [red, green, blue, _] = *new;
+                    changed.push((x, y, [red, green, blue]));
+                }
+            }
         }
-        self.shown.0.copy_from_slice(new);
-        self.shown.1 = width;
+        self.canvas.copy_from_slice(pixels);
+        self.width = width;
         let (Some((_, top, _)), Some((_, bottom, _))) = (changed.first(), changed.last()) else {
             return;
         };
         let (left, right) = changed.iter().fold((width, 0), |(left, right), (x, ..)| {
             (left.min(*x), right.max(*x))
         });
-        let (wide, high) = (right + 1 - left, bottom + 1 - top);
+        let (frame_width, frame_height) = (right + 1 - left, bottom + 1 - top);
         self.palette
-            .learn(changed.iter().map(|(.., colour)| *colour));
-        let mut places = vec![SAME; wide * high];
+            .add_colours(changed.iter().map(|(.., colour)| *colour));
+        let mut indices = vec![TRANSPARENT; frame_width * frame_height];
         for (x, y, colour) in &changed {
-            places[(y - top) * wide + x - left] = self.palette.place(*colour);
+            indices[(y - top) * frame_width + x - left] = self.palette.index_of(*colour);
         }
         let mut frame = Frame {
             left: left as u16,
             top: *top as u16,
-            width: wide as u16,
-            height: high as u16,
+            width: frame_width as u16,
+            height: frame_height as u16,
             dispose: DisposalMethod::Keep,
-            transparent: (!self.frames.is_empty()).then_some(SAME),
-            buffer: places.into(),
+            transparent: (!self.frames.is_empty()).then_some(TRANSPARENT),
+            buffer: indices.into(),
             ..Frame::default()
         };
         frame.make_lzw_pre_encoded();
         self.frames.push(frame);
     }
 
-    /// Lets the time of a frame pass, whether it was shown or not.
+    /// Adds a frame's duration to the latest frame, also if the frame itself was dropped.
     pub fn wait(&mut self, timing: FrameTiming) {
-        self.shares.0 += shares(timing);
+        self.elapsed_shares += shares(timing);
         if let Some(last) = self.frames.last_mut() {
             let hundredths = u16::try_from(timing.ms / 10).unwrap_or(u16::MAX);
             last.delay = last.delay.saturating_add(hundredths);
         }
     }
 
-    /// The file.
+    /// Returns the bytes of the GIF file.
     ///
     /// # Errors
     /// If the frames do not fit the format.
     pub fn finish(self) -> Result<Vec<u8>, EncodingError> {
-        let (pixels, width) = &self.shown;
-        let height = pixels.len() / width;
+        let height = self.canvas.len() / self.width;
         let mut encoder = Encoder::new(
             Vec::new(),
-            *width as u16,
+            self.width as u16,
             height as u16,
             &self.palette.bytes(),
         )?;
@@ -127,7 +136,7 @@ impl Animation {
 }
 
 fn shares(timing: FrameTiming) -> u64 {
-    if timing.is_needed { NEEDED_SHARES } else { 1 }
+    if timing.is_needed { REQUIRED_SHARES } else { 1 }
 }
 
 #[cfg(test)]

@@ -1,4 +1,4 @@
-//! All records as a table: comma-separated values, as RFC 4180 describes them.
+//! Exports a run's trace as CSV (RFC 4180).
 
 use replication::run::Run;
 use serde_json::Value as Json;
@@ -10,11 +10,11 @@ use crate::rows::rows;
 pub(crate) fn csv(run: &dyn Run) -> String {
     let mut text = Row::COLUMNS.join(",") + "\r\n";
     for row in rows(run) {
-        for (place, (_, cell)) in row.cells().enumerate() {
-            if place > 0 {
+        for (index, (_, cell)) in row.cells().enumerate() {
+            if index > 0 {
                 text.push(',');
             }
-            text += &in_cell(cell);
+            text += &format_cell(cell);
         }
         text += "\r\n";
     }
@@ -22,7 +22,7 @@ pub(crate) fn csv(run: &dyn Run) -> String {
 }
 
 /// The text of a cell. Numbers are not escaped, so they may begin with a minus sign.
-fn in_cell(cell: &Json) -> String {
+fn format_cell(cell: &Json) -> String {
     match cell {
         Json::Null => String::new(),
         Json::String(text) => text::escape::cell(text),
@@ -42,10 +42,10 @@ mod tests {
 
     #[test]
     fn texts_are_guarded_and_numbers_are_not() {
-        assert_eq!(in_cell(&json!("-1")), "'-1");
-        assert_eq!(in_cell(&json!(["=1", "x"])), "\"'=1, x\"");
-        assert_eq!(in_cell(&json!(-5)), "-5");
-        assert_eq!(in_cell(&json!(12.5)), "12.5");
-        assert_eq!(in_cell(&Json::Null), "");
+        assert_eq!(format_cell(&json!("-1")), "'-1");
+        assert_eq!(format_cell(&json!(["=1", "x"])), "\"'=1, x\"");
+        assert_eq!(format_cell(&json!(-5)), "-5");
+        assert_eq!(format_cell(&json!(12.5)), "12.5");
+        assert_eq!(format_cell(&Json::Null), "");
     }
 }

@@ -1,8 +1,8 @@
-//! What clients did and saw, as a history of Jepsen: one map a line, in extensible data notation.
+//! Exports the clients' operations as a Jepsen history: one EDN map a line.
 //!
 //! If the scenario has one key, this is the history of a register, which Knossos can check. If it has several, each
 //! operation is a transaction of reads and writes, which Elle can check. So a read of several keys stays one
-//! operation. A read of a first value is `nil`, because these checkers know no other state before the first write.
+//! operation. A read of an initial value is `nil`, because these checkers know no other state before the first write.
 
 use std::collections::BTreeSet;
 
@@ -13,11 +13,11 @@ use replication::trace::{Action, Kind, Outcome, Record};
 use serde_json::Value as Json;
 
 /// An operation that a client has begun and not ended.
-struct Open {
+struct PendingOp {
     op: OpId,
     action: Action,
-    /// The values that it has read so far.
-    saw: Vec<(KeyId, Option<WriteId>)>,
+    /// The keys that it has read so far, each with the write whose value it got.
+    reads: Vec<(KeyId, Option<WriteId>)>,
 }
 
 /// The history of these records, which are the first ones of a run.
@@ -27,32 +27,33 @@ pub(crate) fn edn(scenario: &Scenario, records: &[Record]) -> History {
     let mut writer = Writer {
         scenario,
         values: &values,
-        // A repeated operation wrote nothing: the history already has its first write.
-        repeated: records.iter().filter_map(repeated).collect(),
+        // A deduplicated retry wrote nothing: the history already has its first write.
+        deduplicated: records.iter().filter_map(deduplicated_op).collect(),
         lines: 0,
         text: String::new(),
     };
+    // For each client: its current Jepsen process, and its pending operation.
     let mut processes: Vec<usize> = (0..clients).collect();
-    let mut open: Vec<Option<Open>> = (0..clients).map(|_| None).collect();
+    let mut pending: Vec<Option<PendingOp>> = (0..clients).map(|_| None).collect();
     for record in records {
         let Some(client) = record.kind.client().map(|client| usize::from(client.0)) else {
             continue;
         };
         match record.kind {
             Kind::Invoked { op, action } => {
-                let saw = Vec::new();
-                let begun = Open { op, action, saw };
-                writer.write(record, processes[client], "invoke", &begun);
-                open[client] = Some(begun);
+                let reads = Vec::new();
+                let invoked = PendingOp { op, action, reads };
+                writer.write(record, processes[client], "invoke", &invoked);
+                pending[client] = Some(invoked);
             }
             Kind::Saw { op, key, held, .. } => {
                 // The client ignores an answer that arrives after it gave up.
-                if let Some(open) = open[client].as_mut().filter(|open| open.op == op) {
-                    open.saw.push((key, held.write));
+                if let Some(pending) = pending[client].as_mut().filter(|pending| pending.op == op) {
+                    pending.reads.push((key, held.write));
                 }
             }
             Kind::Ended { outcome, .. } => {
-                let Some(ended) = open[client].take() else {
+                let Some(ended) = pending[client].take() else {
                     continue;
                 };
                 let is_read = matches!(ended.action, Action::Read { .. });
@@ -79,8 +80,8 @@ pub(crate) fn edn(scenario: &Scenario, records: &[Record]) -> History {
     }
 }
 
-/// The operation, if the leader recognised its write as a repeated one.
-fn repeated(record: &Record) -> Option<OpId> {
+/// The operation whose write the leader has recognised as a retry, if the record is about one.
+fn deduplicated_op(record: &Record) -> Option<OpId> {
     match record.kind {
         Kind::Recognised { op, .. } => Some(op),
         _ => None,
@@ -90,33 +91,39 @@ fn repeated(record: &Record) -> Option<OpId> {
 struct Writer<'a> {
     scenario: &'a Scenario,
     values: &'a Values<'a>,
-    repeated: BTreeSet<OpId>,
+    deduplicated: BTreeSet<OpId>,
     lines: usize,
     text: String,
 }
 
 impl Writer<'_> {
     /// Writes that an operation begins or ends. It skips operations without any key that the history can include.
-    fn write(&mut self, record: &Record, process: usize, kind: &str, open: &Open) {
+    fn write(&mut self, record: &Record, process: usize, kind: &str, pending: &PendingOp) {
         let left_out = self.values.left_out();
-        let (keys, write) = match open.action {
+        let (keys, write) = match pending.action {
             Action::Read { keys } => (keys, None),
             Action::Write { key, write, .. } => (KeySet::from_iter([key]), Some(write)),
         };
         let keys: Vec<KeyId> = keys.iter().filter(|key| !left_out.contains(key)).collect();
-        if keys.is_empty() || self.repeated.contains(&open.op) {
+        if keys.is_empty() || self.deduplicated.contains(&pending.op) {
             return;
         }
         let value = |key: KeyId| {
-            let seen = open.saw.iter().find(|(seen, _)| *seen == key);
             // If a read fails, the values that it had seen before are left out.
-            let seen = seen.filter(|_| kind == "ok").and_then(|(_, write)| *write);
-            in_edn(&self.values.made_by(write.or(seen)))
+            let reads = if kind == "ok" {
+                &pending.reads[..]
+            } else {
+                &[]
+            };
+            let read = reads.iter().find(|(read_key, _)| *read_key == key);
+            let seen = read.and_then(|(_, write)| *write);
+            to_edn(&self.values.made_by(write.or(seen)))
         };
+        // `does` is Jepsen's `:f`, the function of the operation. Its `:time` is in nanoseconds.
         let (does, value) = if self.scenario.structure.keys > 1 {
             let does = if write.is_some() { ":w" } else { ":r" };
             let parts = keys.iter().map(|key| {
-                let name = in_edn(&self.scenario.names.key(*key).into());
+                let name = to_edn(&self.scenario.names.key(*key).into());
                 format!("[{does} {name} {}]", value(*key))
             });
             (":txn", format!("[{}]", parts.collect::<Vec<_>>().join(" ")))
@@ -141,8 +148,8 @@ impl Writer<'_> {
     }
 }
 
-/// A number, a text or nothing. Both notations write numbers and texts alike.
-fn in_edn(value: &Json) -> String {
+/// Formats a number, a string or null. JSON and EDN write numbers and strings alike.
+fn to_edn(value: &Json) -> String {
     match value {
         Json::Null => "nil".to_owned(),
         other => other.to_string(),

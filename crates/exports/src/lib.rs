@@ -1,10 +1,9 @@
-//! A run as text for other programs.
+//! Exports a simulation run as text for other programs: JSON Lines, CSV, Jepsen histories, ShiViz, or a readable log.
 //!
-//! Pure: a run goes in, text comes out. The command line prints it. `docs/exports.md` describes each format for its
-//! users.
+//! There is no I/O here: a run goes in, and text comes out. `docs/exports.md` describes each format for its users.
 //!
 //! To read the code, begin with [`row`], which lists the columns of a row. Then read [`rows`], which fills a row from
-//! each kind of record. `trace`, `csv` and `shiviz` write these rows. `edn` writes what clients did and saw. `log` is
+//! each kind of trace record. `trace`, `csv` and `shiviz` write these rows. `edn` writes the clients' operations. `log` is
 //! for people.
 
 #![forbid(unsafe_code)]
@@ -49,7 +48,7 @@ impl Format {
         Format::Shiviz,
     ];
 
-    /// Its name on the command line.
+    /// The format's name on the command line.
     pub fn name(self) -> &'static str {
         match self {
             Format::Trace => "trace",
@@ -86,29 +85,29 @@ pub struct Export {
 }
 
 impl Export {
-    /// What the text leaves out, in a sentence for each key.
+    /// Returns a warning for each key that is left out.
     pub fn gaps(&self, names: &Names) -> Vec<String> {
-        let gap = |key: &KeyId| {
+        let warning = |key: &KeyId| {
             format!(
                 "{:?} is left out: a history can't tell of values that stand side by side, nor of one write that made several",
                 names.key(*key)
             )
         };
-        self.left_out.iter().map(gap).collect()
+        self.left_out.iter().map(warning).collect()
     }
 }
 
 /// Writes all records that a run has so far. The run's limit of records also limits the length of the text.
 pub fn export(run: &dyn Run, format: Format) -> Export {
     let (scenario, records) = (run.scenario(), run.records());
-    let all = |text| (text, Vec::new());
-    let of_clients = |history: History| (history.text, history.left_out);
+    let complete = |text| (text, Vec::new());
+    let from_history = |history: History| (history.text, history.left_out);
     let (text, left_out) = match format {
-        Format::Trace => all(trace::trace(run)),
-        Format::Csv => all(csv::csv(run)),
-        Format::History => of_clients(history(scenario, records)),
-        Format::Edn => of_clients(edn::edn(scenario, records)),
-        Format::Shiviz => all(shiviz::shiviz(run)),
+        Format::Trace => complete(trace::trace(run)),
+        Format::Csv => complete(csv::csv(run)),
+        Format::History => from_history(history(scenario, records)),
+        Format::Edn => from_history(edn::edn(scenario, records)),
+        Format::Shiviz => complete(shiviz::shiviz(run)),
     };
     Export { text, left_out }
 }

@@ -1,4 +1,4 @@
-//! What happened, for people: a line for each event, in the words of the page.
+//! Exports a run as a log for people: a line for each event, in the web app's sentences.
 
 use std::collections::VecDeque;
 use std::fmt::Write as _;
@@ -8,7 +8,7 @@ use replication::promise::{DETAILS_MAX, Promise, Violation};
 use replication::run::Run;
 use scene::SceneIndex;
 
-/// How many lines a log has at most.
+/// The maximum number of lines in a log.
 pub const LINES: usize = 20_000;
 
 /// A log, and how much it leaves out.
@@ -24,45 +24,47 @@ pub struct TextLog {
 pub fn log(run: &dyn Run) -> TextLog {
     let mut index = SceneIndex::new();
     index.update(run);
-    let mut broken: Vec<&Violation> = run.violations().iter().collect();
-    broken.sort_by_key(|violation| violation.at);
-    let mut broken = VecDeque::from(broken);
+    let mut violations: Vec<&Violation> = run.violations().iter().collect();
+    violations.sort_by_key(|violation| violation.at);
+    let mut violations = VecDeque::from(violations);
     let (mut text, mut lines, mut left_out) = (String::new(), 0, 0);
-    let mut tell = |at_us: u64, words: &str| {
+    let mut write_line = |at_us: u64, message: &str| {
         if lines == LINES {
             left_out += 1;
             return;
         }
         lines += 1;
         let (ms, us) = (at_us / 1_000, at_us % 1_000);
-        let words = text::escape::line(words);
+        let words = text::escape::line(message);
         writeln!(text, "{ms:>7}.{us:03} ms  {words}").expect("a text takes all that is written");
     };
-    let mut said = VecDeque::from(narration::timed_step_lines(run, &index));
+    // The lines of the scenario's author are interleaved with the events, in quotes.
+    let mut narration_lines = VecDeque::from(narration::timed_step_lines(run, &index));
     for record in run.records() {
-        while let Some((at, say)) = said.pop_front_if(|(at, _)| *at < record.at) {
-            tell(at.0, &format!("“{say}”"));
+        while let Some((at, say)) = narration_lines.pop_front_if(|(at, _)| *at < record.at) {
+            write_line(at.0, &format!("“{say}”"));
         }
-        if let Some(words) = log_words(run, &index, record.seq) {
-            tell(record.at.0, &words);
+        if let Some(message) = log_words(run, &index, record.seq) {
+            write_line(record.at.0, &message);
         }
-        while let Some(violation) = broken.pop_front_if(|violation| violation.at <= record.seq) {
+        while let Some(violation) = violations.pop_front_if(|violation| violation.at <= record.seq)
+        {
             let promise = violation.promise.title();
-            tell(
+            write_line(
                 record.at.0,
                 &format!("BROKEN: {promise}. {}", violation.sentence),
             );
         }
     }
-    for (at, say) in said {
-        tell(at.0, &format!("“{say}”"));
+    for (at, say) in narration_lines {
+        write_line(at.0, &format!("“{say}”"));
     }
-    let mut all = Promise::all().map(|promise| run.verdict(promise).violations);
-    if all.any(|count| count > DETAILS_MAX) {
-        let words = format!(
+    let mut counts = Promise::all().map(|promise| run.verdict(promise).violations);
+    if counts.any(|count| count > DETAILS_MAX) {
+        let message = format!(
             "If a promise has broken {DETAILS_MAX} times, this log has only one case in each second."
         );
-        tell(run.now().0, &words);
+        write_line(run.now().0, &message);
     }
     TextLog { text, left_out }
 }

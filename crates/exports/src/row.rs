@@ -1,4 +1,4 @@
-//! The columns of a row: those of a table, and the fields of a line of JSON.
+//! `Row`: one trace record in exported form. Its fields are the columns of the CSV, and the fields of a line of JSON.
 
 use replication::primitives::ids::Place;
 use serde_json::Value as Json;

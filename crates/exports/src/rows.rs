@@ -1,4 +1,6 @@
-//! Fills a row from each kind of record.
+//! Converts each trace record of a run to a [`Row`], with names in place of ids.
+//!
+//! There is one method for each group of record kinds. The small methods after them make a base row, which the others extend.
 
 use std::collections::BTreeMap;
 
@@ -9,13 +11,15 @@ use replication::primitives::ids::{
 };
 use replication::promise::explain::words::call;
 use replication::run::Run;
-use replication::scenario::{Names, Scenario};
+use replication::scenario::{Names, Scenario, limits};
 use replication::trace::{Action, Carries, Kept, Kind, Outcome, Record, Seq};
 use scene::SceneIndex;
 use serde_json::Value as Json;
 
-use crate::kinds::name;
+use crate::kinds;
 use crate::row::Row;
+
+const NODES_MAX: u8 = *limits::NODES.end() as u8;
 
 /// A row for each record that the run has so far, in order.
 pub fn rows(run: &dyn Run) -> impl Iterator<Item = Row> {
@@ -26,7 +30,7 @@ pub fn rows(run: &dyn Run) -> impl Iterator<Item = Row> {
         records: run.records(),
         names: &run.scenario().names,
         has_partitions: run.scenario().structure.partitions > 1,
-        began: BTreeMap::new(),
+        invocations: BTreeMap::new(),
     };
     run.records().iter().map(move |record| Row {
         number: record.seq.0.into(),
@@ -52,33 +56,33 @@ struct RowBuilder<'a> {
     names: &'a Names,
     has_partitions: bool,
     /// The record with which each operation began.
-    began: BTreeMap<OpId, Seq>,
+    invocations: BTreeMap<OpId, Seq>,
 }
 
 impl RowBuilder<'_> {
     /// The part of a row that depends on the kind of record.
     fn row(&mut self, record: &Record) -> Row {
         if let Kind::Invoked { op, .. } = record.kind {
-            self.began.insert(op, record.seq);
+            self.invocations.insert(op, record.seq);
         }
-        let columns = self.of_clients(record);
-        let columns = columns.or_else(|| self.of_messages(record));
-        let columns = columns.or_else(|| self.of_entries(record));
-        let columns = columns.or_else(|| self.of_leaders(record));
-        let columns = columns.or_else(|| self.of_versions(record));
-        let columns = columns.or_else(|| self.of_faults(record));
+        let columns = self.client_columns(record);
+        let columns = columns.or_else(|| self.message_columns(record));
+        let columns = columns.or_else(|| self.log_entry_columns(record));
+        let columns = columns.or_else(|| self.leadership_columns(record));
+        let columns = columns.or_else(|| self.version_columns(record));
+        let columns = columns.or_else(|| self.fault_columns(record));
         Row {
-            kind: name(&record.kind).into(),
+            kind: kinds::name(&record.kind).into(),
             // Some kinds have no columns of their own.
             ..columns.unwrap_or_default()
         }
     }
 
-    /// What clients do, see and hear.
-    fn of_clients(&self, record: &Record) -> Option<Row> {
+    /// Clients' operations, and their evictions of lagging replicas.
+    fn client_columns(&self, record: &Record) -> Option<Row> {
         Some(match record.kind {
             Kind::Invoked { op, action } => {
-                let row = self.of_client(op);
+                let row = self.operation_row(op);
                 match action {
                     Action::Write { write, key, change } => {
                         let (does, value) = self.change(change);
@@ -105,7 +109,7 @@ impl RowBuilder<'_> {
             } => Row {
                 from: self.names.node(from).into(),
                 key: self.names.key(key).into(),
-                ..self.held(held, self.of_client(op))
+                ..self.with_held_value(held, self.operation_row(op))
             },
             Kind::Ended { op, outcome } => {
                 let (result, version) = match outcome {
@@ -118,7 +122,7 @@ impl RowBuilder<'_> {
                 Row {
                     result: result.into(),
                     version,
-                    ..self.of_client(op)
+                    ..self.operation_row(op)
                 }
             }
             Kind::Evicted {
@@ -128,18 +132,18 @@ impl RowBuilder<'_> {
             } => Row {
                 other_node: self.names.node(node).into(),
                 by_ms: ms(lag_us as i64),
-                ..self.at(Place::Client(client))
+                ..self.place_row(Place::Client(client))
             },
             Kind::LetBack { client, node } => Row {
                 other_node: self.names.node(node).into(),
-                ..self.at(Place::Client(client))
+                ..self.place_row(Place::Client(client))
             },
             _ => return None,
         })
     }
 
     /// What happens to messages.
-    fn of_messages(&self, record: &Record) -> Option<Row> {
+    fn message_columns(&self, record: &Record) -> Option<Row> {
         Some(match record.kind {
             Kind::Sent {
                 from,
@@ -154,30 +158,30 @@ impl RowBuilder<'_> {
                 },
                 due_ms: arrives.map(|arrives| ms(arrives.0 as i64)).into(),
                 by_ms: ms(flight_us as i64),
-                ..self.message(record, self.at(from))
+                ..self.with_message(record, self.place_row(from))
             },
             Kind::Delivered => {
-                let receiver = match self.sending(record).map(|sent| sent.kind) {
-                    Some(Kind::Sent { to, .. }) => self.at(to),
+                let receiver = match self.send_record(record).map(|sent| sent.kind) {
+                    Some(Kind::Sent { to, .. }) => self.place_row(to),
                     _ => Row::default(),
                 };
-                self.fate(record, receiver)
+                self.with_causing_message(record, receiver)
             }
             Kind::Lost { cut } => Row {
                 result: if cut { "link cut" } else { "by chance" }.into(),
-                ..self.fate(record, Row::default())
+                ..self.with_causing_message(record, Row::default())
             },
-            Kind::Undelivered | Kind::Dropped => self.fate(record, Row::default()),
+            Kind::Undelivered | Kind::Dropped => self.with_causing_message(record, Row::default()),
             Kind::Delayed { ends } => Row {
                 due_ms: ms(ends.0 as i64),
-                ..self.fate(record, Row::default())
+                ..self.with_causing_message(record, Row::default())
             },
             _ => return None,
         })
     }
 
     /// What replicas do with the entries of their logs.
-    fn of_entries(&self, record: &Record) -> Option<Row> {
+    fn log_entry_columns(&self, record: &Record) -> Option<Row> {
         Some(match record.kind {
             Kind::Appended {
                 node,
@@ -196,7 +200,7 @@ impl RowBuilder<'_> {
                 partition,
                 position,
                 write,
-            } => self.entry(node, partition, position, write),
+            } => self.entry_row(node, partition, position, write),
             Kind::Applied {
                 node,
                 partition,
@@ -221,7 +225,7 @@ impl RowBuilder<'_> {
                 node,
                 partition,
                 position,
-            } => self.entry(node, partition, position, None),
+            } => self.entry_row(node, partition, position, None),
             Kind::Evaluated {
                 node,
                 partition,
@@ -231,7 +235,7 @@ impl RowBuilder<'_> {
             } => Row {
                 key: self.names.key(key).into(),
                 value: self.value(value),
-                ..self.entry(node, partition, position, None)
+                ..self.entry_row(node, partition, position, None)
             },
             Kind::Recognised {
                 node,
@@ -242,19 +246,19 @@ impl RowBuilder<'_> {
                 operation: self.operation(op),
                 write: write.0.into(),
                 other_write: earlier.0.into(),
-                ..self.at(Place::Node(node))
+                ..self.place_row(Place::Node(node))
             },
             _ => return None,
         })
     }
 
     /// Who leads, and who follows the leader.
-    fn of_leaders(&self, record: &Record) -> Option<Row> {
+    fn leadership_columns(&self, record: &Record) -> Option<Row> {
         Some(match record.kind {
             Kind::FellBack { node, partition }
             | Kind::BackInSync { node, partition }
             | Kind::LeaseLost { node, partition }
-            | Kind::LeaseRegained { node, partition } => self.log(node, partition),
+            | Kind::LeaseRegained { node, partition } => self.log_row(node, partition),
             Kind::Suspected {
                 node,
                 partition,
@@ -271,7 +275,7 @@ impl RowBuilder<'_> {
                 epoch,
             } => Row {
                 epoch: epoch.into(),
-                ..self.log(node, partition)
+                ..self.log_row(node, partition)
             },
             Kind::Promoted {
                 node,
@@ -281,36 +285,39 @@ impl RowBuilder<'_> {
             } => Row {
                 epoch: epoch.into(),
                 entry: last.index.into(),
-                ..self.log(node, partition)
+                ..self.log_row(node, partition)
             },
             Kind::Standby {
                 node,
                 partition,
-                of,
+                of: standby,
                 connected,
             } => Row {
-                other_node: self.names.node(of).into(),
+                other_node: self.names.node(standby).into(),
                 result: if connected { "connected" } else { "down" }.into(),
-                ..self.log(node, partition)
+                ..self.log_row(node, partition)
             },
             Kind::InSync {
                 node,
                 partition,
                 members,
             } => {
-                let members = (0..12).filter(|node| members & 1 << node != 0);
-                let members: Vec<&str> = members.map(|of| self.names.node(NodeId(of))).collect();
+                let members: Vec<&str> = (0..NODES_MAX)
+                    .map(NodeId)
+                    .filter(|member| members & member.bit() != 0)
+                    .map(|member| self.names.node(member))
+                    .collect();
                 Row {
                     result: members.join(", ").into(),
-                    ..self.log(node, partition)
+                    ..self.log_row(node, partition)
                 }
             }
             _ => return None,
         })
     }
 
-    /// Which versions of a key replicas store, show and acknowledge, and what they keep for each other.
-    fn of_versions(&self, record: &Record) -> Option<Row> {
+    /// Versions of keys (stored, read, acknowledged, in conflict), hints and tombstones.
+    fn version_columns(&self, record: &Record) -> Option<Row> {
         Some(match record.kind {
             Kind::Stored {
                 node,
@@ -323,7 +330,7 @@ impl RowBuilder<'_> {
                 write: write.0.into(),
                 version: self.version(version),
                 result: if newest { "newest" } else { "outdated" }.into(),
-                ..self.at(Place::Node(node))
+                ..self.place_row(Place::Node(node))
             },
             Kind::Served {
                 node,
@@ -333,7 +340,7 @@ impl RowBuilder<'_> {
             } => Row {
                 operation: self.operation(op),
                 key: self.names.key(key).into(),
-                ..self.held(held, self.at(Place::Node(node)))
+                ..self.with_held_value(held, self.place_row(Place::Node(node)))
             },
             Kind::Acknowledged {
                 node,
@@ -351,14 +358,18 @@ impl RowBuilder<'_> {
                     epoch => epoch.into(),
                 },
                 ..match self.scenario.place_of(node, op) {
-                    Place::Node(node) => self.log(node, partition),
-                    client => self.at(client),
+                    Place::Node(node) => self.log_row(node, partition),
+                    client => self.place_row(client),
                 }
             },
-            Kind::Doubted { node, of, gone } => Row {
-                other_node: self.names.node(of).into(),
+            Kind::Doubted {
+                node,
+                of: other,
+                gone,
+            } => Row {
+                other_node: self.names.node(other).into(),
                 result: if gone { "down" } else { "back" }.into(),
-                ..self.at(Place::Node(node))
+                ..self.place_row(Place::Node(node))
             },
             Kind::HintKept {
                 node,
@@ -369,7 +380,7 @@ impl RowBuilder<'_> {
                 other_node: self.names.node(home).into(),
                 key: self.names.key(key).into(),
                 write: write.0.into(),
-                ..self.at(Place::Node(node))
+                ..self.place_row(Place::Node(node))
             },
             Kind::HintGone {
                 node,
@@ -382,7 +393,7 @@ impl RowBuilder<'_> {
                 key: self.names.key(key).into(),
                 write: write.0.into(),
                 result: if expired { "too old" } else { "handed over" }.into(),
-                ..self.at(Place::Node(node))
+                ..self.place_row(Place::Node(node))
             },
             Kind::TombstoneGone {
                 node,
@@ -393,7 +404,7 @@ impl RowBuilder<'_> {
                 key: self.names.key(key).into(),
                 write: write.0.into(),
                 version: self.version(version),
-                ..self.at(Place::Node(node))
+                ..self.place_row(Place::Node(node))
             },
             Kind::Conflict {
                 node,
@@ -413,34 +424,34 @@ impl RowBuilder<'_> {
                     Kept::Refused => "write refused",
                 }
                 .into(),
-                ..self.at(Place::Node(node))
+                ..self.place_row(Place::Node(node))
             },
             _ => return None,
         })
     }
 
     /// What happens to machines, clocks, links and backups.
-    fn of_faults(&self, record: &Record) -> Option<Row> {
+    fn fault_columns(&self, record: &Record) -> Option<Row> {
         Some(match record.kind {
             Kind::Crashed { node, disk_lost } => Row {
                 result: if disk_lost { "disk lost" } else { "disk kept" }.into(),
-                ..self.at(Place::Node(node))
+                ..self.place_row(Place::Node(node))
             },
             Kind::Restarted { node }
             | Kind::Paused { node }
             | Kind::Resumed { node }
-            | Kind::NothingToRestore { node } => self.at(Place::Node(node)),
+            | Kind::NothingToRestore { node } => self.place_row(Place::Node(node)),
             Kind::Skewed { node, by_us } => Row {
                 by_ms: ms(by_us),
-                ..self.at(Place::Node(node))
+                ..self.place_row(Place::Node(node))
             },
             Kind::Ordered { node, forced } => Row {
                 result: if forced { "at once" } else { "planned" }.into(),
-                ..self.at(Place::Node(node))
+                ..self.place_row(Place::Node(node))
             },
             Kind::Restored { node, as_of } => Row {
                 since_ms: ms(as_of.0 as i64),
-                ..self.at(Place::Node(node))
+                ..self.place_row(Place::Node(node))
             },
             Kind::Cut {
                 from,
@@ -448,12 +459,12 @@ impl RowBuilder<'_> {
                 both_ways,
             } => Row {
                 result: if both_ways { "both ways" } else { "one way" }.into(),
-                ..self.links(from, to)
+                ..self.links_row(from, to)
             },
-            Kind::Healed { from, to } => self.links(from, to),
+            Kind::Healed { from, to } => self.links_row(from, to),
             Kind::Slowed { from, to, by_us } => Row {
                 by_ms: ms(by_us as i64),
-                ..self.links(from, to)
+                ..self.links_row(from, to)
             },
             Kind::BackedUp { worked, .. } => Row {
                 result: if worked { "made" } else { "failed" }.into(),
@@ -468,8 +479,8 @@ impl RowBuilder<'_> {
     }
 
     /// A row for something that happens at a replica or a client.
-    fn at(&self, place: Place) -> Row {
-        let name = self.place(place);
+    fn place_row(&self, place: Place) -> Row {
+        let name = self.place_name(place);
         let (client, node) = match place {
             Place::Client(_) => (name, Json::Null),
             Place::Node(_) => (Json::Null, name),
@@ -483,23 +494,23 @@ impl RowBuilder<'_> {
     }
 
     /// A row for a part of a client's operation.
-    fn of_client(&self, op: OpId) -> Row {
+    fn operation_row(&self, op: OpId) -> Row {
         Row {
             operation: self.operation(op),
-            ..self.at(Place::Client(op.client))
+            ..self.place_row(Place::Client(op.client))
         }
     }
 
     /// A row for something that a replica does with one of its logs.
-    fn log(&self, node: NodeId, partition: PartitionId) -> Row {
+    fn log_row(&self, node: NodeId, partition: PartitionId) -> Row {
         Row {
             partition: self.partition(partition),
-            ..self.at(Place::Node(node))
+            ..self.place_row(Place::Node(node))
         }
     }
 
     /// A row for something that happens to a log entry, or to all entries up to it.
-    fn entry(
+    fn entry_row(
         &self,
         node: NodeId,
         partition: PartitionId,
@@ -510,13 +521,13 @@ impl RowBuilder<'_> {
             epoch: position.epoch.into(),
             entry: position.index.into(),
             write: write.map(|write| write.0).into(),
-            ..self.log(node, partition)
+            ..self.log_row(node, partition)
         }
     }
 
     /// A row for something that happens to links.
-    fn links(&self, from: Places, to: Places) -> Row {
-        let names = |places: Places| places.iter().map(|place| self.place(place)).collect();
+    fn links_row(&self, from: Places, to: Places) -> Row {
+        let names = |places: Places| places.iter().map(|place| self.place_name(place)).collect();
         Row {
             from: names(from),
             to: names(to),
@@ -525,20 +536,20 @@ impl RowBuilder<'_> {
     }
 
     /// The record that sent the message.
-    fn sending(&self, record: &Record) -> Option<&Record> {
+    fn send_record(&self, record: &Record) -> Option<&Record> {
         self.records.get(record.cause?.index())
     }
 
     /// Adds the details of the message that arrived or was lost.
-    fn fate(&self, record: &Record, row: Row) -> Row {
-        match self.sending(record) {
-            Some(sent) => self.message(sent, row),
+    fn with_causing_message(&self, record: &Record, row: Row) -> Row {
+        match self.send_record(record) {
+            Some(sent) => self.with_message(sent, row),
             None => row,
         }
     }
 
     /// Adds the details of a message, from the record that sent it.
-    fn message(&self, sent: &Record, row: Row) -> Row {
+    fn with_message(&self, sent: &Record, row: Row) -> Row {
         let Kind::Sent {
             from,
             to,
@@ -559,8 +570,8 @@ impl RowBuilder<'_> {
         } = carries;
         Row {
             operation: op.map_or(Json::Null, |op| self.operation(op)),
-            from: self.place(from),
-            to: self.place(to),
+            from: self.place_name(from),
+            to: self.place_name(to),
             message: message.name().into(),
             key: key.map(|key| self.names.key(key)).into(),
             write: write.map(|write| write.0).into(),
@@ -572,7 +583,7 @@ impl RowBuilder<'_> {
     }
 
     /// Adds the value that a replica has for a key.
-    fn held(&self, held: Held, row: Row) -> Row {
+    fn with_held_value(&self, held: Held, row: Row) -> Row {
         Row {
             value: self.value(held.value),
             write: held.write.map(|write| write.0).into(),
@@ -584,7 +595,7 @@ impl RowBuilder<'_> {
     }
 
     fn operation(&self, op: OpId) -> Json {
-        self.began.get(&op).map(|began| began.0).into()
+        self.invocations.get(&op).map(|seq| seq.0).into()
     }
 
     fn partition(&self, partition: PartitionId) -> Json {
@@ -595,7 +606,7 @@ impl RowBuilder<'_> {
         }
     }
 
-    fn place(&self, place: Place) -> Json {
+    fn place_name(&self, place: Place) -> Json {
         self.names.place(place).into()
     }
 
@@ -627,7 +638,7 @@ impl RowBuilder<'_> {
     /// A version in words, such as "epoch 1, entry 3".
     fn version(&self, version: Version) -> Json {
         let name = |node| self.names.node(node);
-        let words = match version {
+        let text = match version {
             Version::Log(Position { epoch, index }) => format!("epoch {epoch}, entry {index}"),
             Version::Stamp {
                 at_us, coordinator, ..
@@ -664,7 +675,7 @@ impl RowBuilder<'_> {
                 )
             }
         };
-        words.into()
+        text.into()
     }
 }
 

@@ -1,4 +1,4 @@
-//! All records as JSON Lines.
+//! Exports a run's trace as JSON Lines.
 
 use replication::run::Run;
 use replication::trace::fingerprint;
@@ -21,8 +21,8 @@ pub(crate) fn trace(run: &dyn Run) -> String {
     let mut text = format!("{first}\n");
     for row in rows(run) {
         let cells = row.cells().filter(|(_, cell)| !cell.is_null());
-        for (place, (name, cell)) in cells.enumerate() {
-            text.push(if place == 0 { '{' } else { ',' });
+        for (index, (name, cell)) in cells.enumerate() {
+            text.push(if index == 0 { '{' } else { ',' });
             text += &format!("\"{name}\":{cell}");
         }
         text += "}\n";

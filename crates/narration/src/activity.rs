@@ -1,6 +1,8 @@
-//! What people and leaders are doing at the cursor, in one short sentence.
+//! One-sentence descriptions of client operations: "Alice reads from F1.", "The leader waits for 2 copies."
+//!
+//! They describe the state at the cursor (the run's current playback time). The sentences call a replica a "copy".
 
-use replication::primitives::ids::{NodeId, OpId, Places, Value};
+use replication::primitives::ids::{ClientId, KeyId, KeySet, NodeId, OpId, Places, Value, WriteId};
 use replication::run::Run;
 use replication::trace::{Action, Kind, MessageKind, Outcome};
 use run_index::{Acks, Message, Moment, RequestProgress};
@@ -11,56 +13,54 @@ use crate::quantity::listed;
 use crate::role_names::stage_names;
 use crate::wording::Wording;
 
-/// The most copies that a sentence names.
-const NAMED_MAX: usize = 2;
+/// The maximum number of replicas that a sentence lists by name.
+const NAMED_REPLICAS_MAX: usize = 2;
 
-/// The newest operation that is under way, or else the last one.
+/// Returns the newest pending operation or, if none is pending, the newest finished one.
 pub fn current_operation(run: &dyn Run, index: &NarrationIndex) -> Option<OpId> {
     let moment = Moment::new(run, index);
-    let last =
-        last_operations(&moment).max_by_key(|last| (last.outcome.is_none(), last.invoked))?;
-    Some(last.op)
+    let newest = latest_requests(&moment)
+        .max_by_key(|request| (request.outcome.is_none(), request.invoked))?;
+    Some(newest.op)
 }
 
-/// What has become of a person's last operation, or of one that has just ended.
+/// Describes the progress of `op`. Returns `None` unless it is its client's latest operation, or ends exactly at the cursor.
 pub fn operation_words(run: &dyn Run, index: &NarrationIndex, op: OpId) -> Option<String> {
     let names = stage_names(run, index);
     let moment = Moment::new(run, index).with_names(&names);
-    let facts = moment.index.requests.get(op)?;
+    let request = moment.index.requests.get(op)?;
     // The client's next operation may begin in the moment in which this one ends.
-    let has_just_ended = facts.end.is_some_and(|end| end.at_us == moment.now_us);
-    let is_current = has_just_ended || moment.last_op(op.client)?.invoked == facts.invoked;
-    let exchange = RequestProgress::of(&moment, facts.invoked, None).filter(|_| is_current)?;
-    Some(operation(&moment, &exchange))
+    let has_just_ended = request.end.is_some_and(|end| end.at_us == moment.now_us);
+    if !has_just_ended && moment.last_op(op.client)?.invoked != request.invoked {
+        return None;
+    }
+    let progress = RequestProgress::of(&moment, request.invoked, None)?;
+    Some(describe_request(&moment, &progress))
 }
 
-/// The same if exactly one operation is under way, or if nothing has changed since the answer to a read.
-pub(super) fn single_operation(moment: &Moment<'_>) -> Option<String> {
-    let mut open = last_operations(moment).filter(|last| last.outcome.is_none());
-    let is_just_answered = |last: &RequestProgress| {
-        let end = last
-            .records(moment)
-            .last()
-            .filter(|_| last.outcome == Some(Outcome::Answered));
-        end.is_some_and(|end| !moment.has_changed_since(end.at))
+/// Describes the only pending operation or, if none is pending, a read since whose answer nothing has changed.
+/// Returns `None` if several are pending, or if the pending one is a write that is already acknowledged.
+pub(crate) fn describe_single_operation(moment: &Moment<'_>) -> Option<String> {
+    let mut pending = latest_requests(moment).filter(|request| request.outcome.is_none());
+    let is_just_answered = |request: &RequestProgress| {
+        request.outcome == Some(Outcome::Answered)
+            && (request.records(moment).last()).is_some_and(|end| !moment.has_changed_since(end.at))
     };
-    let only = match open.next() {
-        Some(first) => open.next().is_none().then_some(first),
-        None => last_operations(moment).find(is_just_answered),
+    let request = match pending.next() {
+        Some(first) => pending.next().is_none().then_some(first),
+        None => latest_requests(moment).find(is_just_answered),
     }?;
-    (!is_done(moment, &only)).then(|| operation(moment, &only))
+    (!is_acked(moment, &request)).then(|| describe_request(moment, &request))
 }
 
-/// Whom a write waits for, and its acknowledgements.
-pub(super) fn wait(moment: &Moment<'_>) -> Option<(String, Acks)> {
+/// Says which replicas a pending write still waits for. Also returns the state of its acknowledgements.
+pub(crate) fn describe_ack_wait(moment: &Moment<'_>) -> Option<(String, Acks)> {
     let (who, acks) = if moment.is_leaderless() {
-        let open =
-            last_operations(moment).filter(|last| last.outcome.is_none() && last.write().is_some());
-        let write = open.min_by_key(|write| write.invoked)?;
-        (
-            moment.names.client(write.op.client),
-            Acks::without_leader(moment, Some(&write)),
-        )
+        let oldest_write = latest_requests(moment)
+            .filter(|request| request.outcome.is_none() && request.write().is_some())
+            .min_by_key(|request| request.invoked)?;
+        let client = moment.names.client(oldest_write.op.client);
+        (client, Acks::without_leader(moment, Some(&oldest_write)))
     } else {
         let mut leaders = moment
             .replicas()
@@ -68,22 +68,21 @@ pub(super) fn wait(moment: &Moment<'_>) -> Option<(String, Acks)> {
         let acks = leaders.find_map(|node| {
             let acks = Acks::at_leader(moment, node)?;
             let write = acks.write?;
-            node.waiting
-                .iter()
-                .any(|waiting| waiting.write == Some(write))
-                .then_some(acks)
+            let is_pending = node.waiting.iter().any(|entry| entry.write == Some(write));
+            is_pending.then_some(acks)
         })?;
         (tr!("The leader"), acks)
     };
-    let (count, mut copies) = acks.awaited();
-    let is_up = |copy: &NodeId| moment.nodes()[usize::from(copy.0)].up;
-    if copies.iter().filter(|copy| is_up(copy)).count() >= count {
-        copies.retain(is_up);
+    // `count` more acknowledgements are needed, from any of the candidates.
+    let (count, mut candidates) = acks.awaited();
+    let is_up = |node: &NodeId| moment.nodes()[usize::from(node.0)].up;
+    if candidates.iter().filter(|node| is_up(node)).count() >= count {
+        candidates.retain(is_up);
     }
-    let names = names_of(moment, &copies);
+    let names = node_names(moment, &candidates);
     let sentence = match (count, &names[..]) {
         (0, _) => return None,
-        (..=NAMED_MAX, _) if count == names.len() => {
+        (..=NAMED_REPLICAS_MAX, _) if count == names.len() => {
             tr!("{who} waits for {copies}.", copies = listed(&names))
         }
         (1, [one, other]) => tr!("{who} waits for {one} or {other}."),
@@ -101,100 +100,105 @@ pub(super) fn wait(moment: &Moment<'_>) -> Option<(String, Acks)> {
     Some((sentence, acks))
 }
 
-fn last_operations(moment: &Moment<'_>) -> impl Iterator<Item = RequestProgress> {
+/// The latest request of each client.
+fn latest_requests(moment: &Moment<'_>) -> impl Iterator<Item = RequestProgress> {
     let clients = moment.clients().iter();
     clients
         .filter_map(|client| RequestProgress::of(moment, moment.last_op(client.id)?.invoked, None))
 }
 
-/// Whether it is a write that was acknowledged, even if its client has not heard that yet.
-fn is_done(moment: &Moment<'_>, last: &RequestProgress) -> bool {
-    let mut records = last.records(moment).iter();
-    records.any(|record| matches!(record.kind, Kind::Acknowledged { op, .. } if op == last.op))
+/// Whether the request is an acknowledged write, even if the acknowledgement has not reached its client yet.
+fn is_acked(moment: &Moment<'_>, request: &RequestProgress) -> bool {
+    let mut records = request.records(moment).iter();
+    records.any(|record| matches!(record.kind, Kind::Acknowledged { op, .. } if op == request.op))
 }
 
-fn operation(moment: &Moment<'_>, last: &RequestProgress) -> String {
-    let who = moment.names.client(last.op.client);
-    match (last.action, last.outcome) {
+fn describe_request(moment: &Moment<'_>, request: &RequestProgress) -> String {
+    let who = moment.names.client(request.op.client);
+    match (request.action, request.outcome) {
         (_, Some(Outcome::Unknown)) => tr!("{who} gets no answer."),
         (_, Some(Outcome::Refused | Outcome::PositionLost)) => tr!("{who}’s request is refused."),
-        (Action::Write { write, key, .. }, _) => {
-            if !is_done(moment, last) {
-                return tr!(
-                    "{who} writes {value}.",
-                    value = moment.request_in_sentence(write)
-                );
-            }
-            let value = moment.write_in_sentence(write);
-            let mut lacking = moment.replicas_of(key);
-            let acked = moment
-                .newest_acked(key)
-                .filter(|acked| acked.write == write);
-            lacking.retain(|copy| {
-                let copy = &moment.nodes()[usize::from(copy.0)];
-                acked.is_some_and(|acked| !moment.covers(copy, key, Some(acked.version)))
-                    && moment.unapplied_write(copy, key) < Some(write)
-            });
-            match lacking.len() {
-                0 => tr!("{who}’s {value} is “done”."),
-                1..=NAMED_MAX => tr!(
-                    "{value} is “done”, but not yet at {copies}.",
-                    copies = listed(&names_of(moment, &lacking))
-                ),
-                _ => tr!("{value} is “done”, but not yet at all copies."),
-            }
+        (Action::Write { write, key, .. }, _) if is_acked(moment, request) => {
+            describe_acked_write(moment, who, write, key)
         }
+        (Action::Write { write, .. }, _) => tr!(
+            "{who} writes {value}.",
+            value = moment.request_in_sentence(write)
+        ),
         (Action::Read { keys }, None) => {
-            // A copy that has sent the reader on no longer counts.
-            let requests = last.records(moment).iter().rev().filter_map(Message::of);
-            let requests = requests
-                .filter(|sent| sent.kind == MessageKind::Read && sent.carries.op == Some(last.op));
-            let asked: Places = requests
+            // Only the latest read messages count, because a replica may have redirected the client.
+            let targets: Places = (request.records(moment).iter().rev())
+                .filter_map(Message::of)
+                .filter(|sent| {
+                    sent.kind == MessageKind::Read && sent.carries.op == Some(request.op)
+                })
                 .take(keys.iter().count())
                 .map(|sent| sent.to)
                 .collect();
-            if moment.is_leaderless() || asked.is_empty() {
+            if moment.is_leaderless() || targets.is_empty() {
                 return tr!("{who} asks the copies.");
             }
-            let asked: Vec<&str> = asked.iter().map(|copy| moment.place_name(copy)).collect();
-            tr!("{who} reads from {copies}.", copies = listed(&asked))
+            let names: Vec<&str> = targets.iter().map(|node| moment.place_name(node)).collect();
+            tr!("{who} reads from {copies}.", copies = listed(&names))
         }
-        (Action::Read { keys }, Some(_)) => {
-            let client = &moment.clients()[usize::from(last.op.client.0)];
-            let seen = keys.iter().flat_map(|key| {
-                let all = Moment::values_with_siblings(&client.seen, &client.siblings, key);
-                all.filter(|held| held.value != Value::Absent)
-                    .map(move |held| moment.value_in_sentence(key, held.value))
-            });
-            let value = match &Vec::from_iter(seen)[..] {
-                [] => return tr!("{who} sees nothing."),
-                seen => listed(seen),
-            };
-            let stale = keys
-                .iter()
-                .filter(|key| moment.is_stale(*key, &client.seen, &client.siblings));
-            let stale = Vec::from_iter(stale.map(|key| moment.names.key(key)));
-            let is_outdated = |key| {
-                let mut all = Moment::values_with_siblings(&client.seen, &client.siblings, key);
-                all.all(|held| {
-                    held.value == Value::Absent
-                        || moment.missed_write_count(key, &[held], moment.happened) > 0
-                })
-            };
-            match stale[..] {
-                [] => tr!("{who} sees {value}."),
-                _ if keys.iter().all(is_outdated) => {
-                    tr!("{who} sees {value}, which is out of date.")
-                }
-                _ => tr!(
-                    "{who} sees {value}, but misses a write to {keys}.",
-                    keys = listed(&stale)
-                ),
-            }
-        }
+        (Action::Read { keys }, Some(_)) => describe_read_result(moment, request.op.client, keys),
     }
 }
 
-fn names_of<'a>(moment: &Moment<'a>, copies: &[NodeId]) -> Vec<&'a str> {
-    copies.iter().map(|copy| moment.names.node(*copy)).collect()
+fn describe_acked_write(moment: &Moment<'_>, who: &str, write: WriteId, key: KeyId) -> String {
+    let value = moment.write_in_sentence(write);
+    let acked = moment
+        .newest_acked(key)
+        .filter(|acked| acked.write == write);
+    let mut lagging = moment.replicas_of(key);
+    lagging.retain(|node| {
+        let node = &moment.nodes()[usize::from(node.0)];
+        acked.is_some_and(|acked| !moment.covers(node, key, Some(acked.version)))
+            && moment.unapplied_write(node, key) < Some(write)
+    });
+    match lagging.len() {
+        0 => tr!("{who}’s {value} is “done”."),
+        1..=NAMED_REPLICAS_MAX => tr!(
+            "{value} is “done”, but not yet at {copies}.",
+            copies = listed(&node_names(moment, &lagging))
+        ),
+        _ => tr!("{value} is “done”, but not yet at all copies."),
+    }
+}
+
+fn describe_read_result(moment: &Moment<'_>, reader: ClientId, keys: KeySet) -> String {
+    let who = moment.names.client(reader);
+    let client = &moment.clients()[usize::from(reader.0)];
+    let values_seen = |key| {
+        Moment::values_with_siblings(&client.seen, &client.siblings, key)
+            .filter(|held| held.value != Value::Absent)
+    };
+    let labels = Vec::from_iter(keys.iter().flat_map(|key| {
+        values_seen(key).map(move |held| moment.value_in_sentence(key, held.value))
+    }));
+    if labels.is_empty() {
+        return tr!("{who} sees nothing.");
+    }
+    let value = listed(&labels);
+    let stale_keys: Vec<&str> = (keys.iter())
+        .filter(|key| moment.is_stale(*key, &client.seen, &client.siblings))
+        .map(|key| moment.names.key(key))
+        .collect();
+    let is_outdated = |key| {
+        values_seen(key).all(|held| moment.missed_write_count(key, &[held], moment.happened) > 0)
+    };
+    if stale_keys.is_empty() {
+        tr!("{who} sees {value}.")
+    } else if keys.iter().all(is_outdated) {
+        tr!("{who} sees {value}, which is out of date.")
+    } else {
+        tr!(
+            "{who} sees {value}, but misses a write to {keys}.",
+            keys = listed(&stale_keys)
+        )
+    }
+}
+
+fn node_names<'a>(moment: &Moment<'a>, nodes: &[NodeId]) -> Vec<&'a str> {
+    nodes.iter().map(|node| moment.names.node(*node)).collect()
 }

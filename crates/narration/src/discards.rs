@@ -1,4 +1,4 @@
-//! Writes that a failover discarded, and whether their clients had heard "done".
+//! Lists the writes that a failover discarded, and whether their clients had got an acknowledgement ("done").
 
 use replication::run::Run;
 use replication::trace::{Kind, Outcome};
@@ -8,26 +8,26 @@ use text::tr;
 use crate::index::NarrationIndex;
 use crate::wording::Wording;
 
-/// The most writes that are listed: the last ones.
+/// Only this many of the latest writes are listed.
 const LISTED_MAX: usize = 12;
 
 /// A write that was discarded from a log.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct DiscardedWrite {
-    /// The number on its chip.
+    /// The write's number, as in "#2".
     pub number: u32,
-    /// In words: "#2, order: L threw it away. Alice had heard “done”."
+    /// For example: "#2, order: L discarded it. Alice had heard “done”."
     pub words: String,
-    /// Whether its client had heard "done".
+    /// Whether the write's client had received an acknowledgement.
     pub told: bool,
 }
 
-/// The last writes that were discarded up to the cursor, each only once, in order of time.
+/// Returns the latest writes that were discarded up to the cursor, each only once, in order of time.
 pub fn discarded_writes(run: &dyn Run, index: &NarrationIndex) -> Vec<DiscardedWrite> {
     let moment = Moment::new(run, index);
-    let mut list: Vec<DiscardedWrite> = Vec::new();
+    let mut discarded: Vec<DiscardedWrite> = Vec::new();
     for record in moment.state_changes().rev() {
-        if list.len() == LISTED_MAX {
+        if discarded.len() == LISTED_MAX {
             break;
         }
         let Kind::Discarded {
@@ -38,31 +38,30 @@ pub fn discarded_writes(run: &dyn Run, index: &NarrationIndex) -> Vec<DiscardedW
         else {
             continue;
         };
-        if list.iter().any(|known| known.number == write.0) {
+        if discarded.iter().any(|known| known.number == write.0) {
             continue;
         }
-        let Some(facts) = index.writes.get(write) else {
+        let Some(entry) = index.writes.get(write) else {
             continue;
         };
         let outcome = moment.outcome_of(write);
-        let told = matches!(outcome, Some(Outcome::Written { .. }));
-        let client = moment.names.client(facts.op.client);
+        let client = moment.names.client(entry.op.client);
         let heard = match outcome {
             Some(Outcome::Written { .. }) => tr!("{client} had heard “done”"),
             Some(_) => tr!("{client} never heard whether it was done"),
             None => tr!("{client} still waits"),
         };
-        let (number, key) = (moment.write_number(write), moment.names.key(facts.key));
-        let words = tr!(
+        let (number, key) = (moment.write_number(write), moment.names.key(entry.key));
+        let description = tr!(
             "{number}, {key}: {replica} discarded it. {heard}.",
             replica = moment.names.node(node)
         );
-        list.push(DiscardedWrite {
+        discarded.push(DiscardedWrite {
             number: write.0,
-            words,
-            told,
+            words: description,
+            told: matches!(outcome, Some(Outcome::Written { .. })),
         });
     }
-    list.reverse();
-    list
+    discarded.reverse();
+    discarded
 }

@@ -1,4 +1,4 @@
-//! How long a run lasts. If a run stopped early, its numbers cover less time than planned.
+//! Describes how a run ended. If it hit a resource limit and stopped early, its measurements cover less time than planned.
 
 use replication::run::{End, Run};
 use text::tr;
@@ -14,7 +14,7 @@ pub struct Ending {
 }
 
 impl Ending {
-    /// How a run ended; `None` if that is not known yet.
+    /// Returns `None` if the run has not been simulated to its end.
     pub fn of(run: &dyn Run) -> Option<Ending> {
         let (end, at) = run.ended()?;
         Some(Ending {
@@ -24,7 +24,7 @@ impl Ending {
         })
     }
 
-    /// Which limit it reached before its time was up; `None` if it was not stopped.
+    /// Names the limit that stopped the run early, if any.
     pub fn limit(self) -> Option<&'static str> {
         match self.end {
             End::Time | End::Quiet => None,
@@ -34,8 +34,7 @@ impl Ending {
         }
     }
 
-    /// How much simulated time its numbers cover. If nothing was left to happen, they cover all the
-    /// planned time.
+    /// The simulated time that the run's measurements cover. If nothing was left to happen, that is all the planned time.
     pub fn length_us(self) -> u64 {
         match self.limit() {
             Some(_) => self.at_us,
@@ -53,7 +52,7 @@ impl Ending {
     }
 }
 
-/// A sentence for the numbers of a run that stopped early, once its cursor is at that moment.
+/// Returns a sentence saying that the run stopped early, once its cursor has reached that moment.
 pub fn stopped_early(run: &dyn Run) -> Option<String> {
     let ending = Ending::of(run).filter(|ending| run.now().0 >= ending.at_us)?;
     Some(tr!(

@@ -1,7 +1,7 @@
-//! Possible fixes for a broken promise: a row for each change that was tried, with its effect and its cost.
+//! The table of possible fixes for a broken promise (guarantee): a row for each change to the settings that was tried.
 //!
-//! Every row comes from real runs. The advice comes first.
-//! Changes that helped only by luck come later, and say so. The page and the command show these rows.
+//! The data comes from a [`FixSearch`], which simulates each change. Recommended changes come first. Changes that helped
+//! only by luck come later, and say so. The web app and the CLI both show these rows.
 
 use replication::fixes::{ExtraCost, Finding, FixSearch, Price, Standing, Tried, compare};
 use replication::measure::Latency;
@@ -12,20 +12,20 @@ use text::{msg, tr, trn};
 use crate::phrases::full_stop;
 use crate::quantity::{duration, listed};
 
-/// A change that was tried.
+/// A change that was tried, with its effect and its cost. A text that does not apply is empty.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct FixRow {
-    /// The number of the change.
+    /// The change's number in the search.
     pub number: usize,
-    /// The overall result, in a word.
+    /// The overall result.
     pub finding: Finding,
-    /// Whether it is part of the short answer.
+    /// Whether the search recommends the change.
     pub is_advised: bool,
-    /// "Safe, but writes wait while B is down."; empty unless it stops writes.
+    /// "Safe, but writes wait while B is down.", if the change stops writes.
     pub outage: String,
-    /// Whether it holds, and is not known to lose an acknowledged write.
+    /// Whether the change keeps the promise, and is not known to lose an acknowledged write.
     pub is_safe: bool,
-    /// A mark for the result.
+    /// The result as a symbol.
     pub mark: &'static str,
     /// The name of the change.
     pub name: String,
@@ -33,55 +33,55 @@ pub struct FixRow {
     pub why: String,
     /// How the promise fared: "The promise is kept in 1,000 of 1,000 runs".
     pub verdict: String,
-    /// Its cost if it keeps the promise, or else why it does not, in one short line.
+    /// One short line: the cost if the change keeps the promise, or else why it does not.
     pub gist: String,
-    /// "Not available in SQL Server"; empty unless the scenario's real system lacks the change.
+    /// "Not available in SQL Server", if the real system that the scenario models lacks the change.
     pub not_in: String,
     /// How to make the change in that system: "In PostgreSQL: synchronous_commit = remote_apply". If the scenario may be
     /// one of several systems, each has its line.
     pub how: Vec<String>,
-    /// Which promises it breaks: "It breaks Monotonic reads"; empty if there are none.
+    /// The promises that the change breaks: "It breaks Monotonic reads".
     pub breaks: String,
-    /// What can still break the promise although the incident is cured, in a sentence; empty if nothing did.
+    /// A sentence about what can still break the promise, although this incident is cured.
     pub remark: String,
-    /// Which other promises it keeps; empty if there are none.
+    /// The other promises that the change keeps.
     pub also_keeps: String,
-    /// What happened when the promise was first broken again, if it still is.
+    /// The first violation of the promise, if it is still broken.
     pub still: Option<String>,
-    /// What it costs, in a sentence: "Writes take 36 ms longer."
+    /// The cost, in a sentence: "Writes take 36 ms longer."
     pub price: String,
     /// All measurements, without the change and with it.
     pub measured: Vec<BeforeAfter>,
-    /// The true values at the end, if the change makes them different.
+    /// The final values of the keys, if the change alters them.
     pub truth: Vec<String>,
 }
 
 /// One measurement of two runs.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct BeforeAfter {
-    /// Its name.
+    /// What is measured.
     pub name: &'static str,
-    /// Its value in the run without the change.
+    /// The value without the change.
     pub now: String,
-    /// Its value in the run with the change.
+    /// The value with the change.
     pub then: String,
 }
 
-/// A row for each change that has been tried, in the order of the search.
+/// Returns a row for each change that has been tried, in the order of the search.
 pub fn fix_rows(search: &FixSearch) -> Vec<FixRow> {
     let (tried, advice) = (search.tried().into_iter(), search.advice());
     tried
-        .filter_map(|tried| row(search, advice.contains(&tried.number), tried))
+        .filter_map(|tried| fix_row(search, advice.contains(&tried.number), tried))
         .collect()
 }
 
-fn row(search: &FixSearch, is_advised: bool, tried: Tried) -> Option<FixRow> {
+fn fix_row(search: &FixSearch, is_advised: bool, tried: Tried) -> Option<FixRow> {
     let (promise, finding) = (search.promise(), tried.finding);
     let comparison = compare(search.before()?, tried.after, promise);
     let standing = tried.after.of(promise);
     let outage = search
         .outage(tried.number)
-        .map(|it| capital(&full_stop(&it)))
+        .map(|clause| capital(&full_stop(&clause)))
         .unwrap_or_default();
     let mark = match finding {
         Finding::Holds if !outage.is_empty() => "!",
@@ -93,37 +93,38 @@ fn row(search: &FixSearch, is_advised: bool, tried: Tried) -> Option<FixRow> {
         Finding::Untested => "–",
     };
     let verdict = match finding {
-        Finding::Broken => broken(search.before()?.of(promise), standing),
+        Finding::Broken => describe_still_broken(search.before()?.of(promise), standing),
         Finding::Untested | Finding::Luck => capital(&search.verdict(&tried)),
         _ => tr!(
             "The promise is {kept_or_broken}",
             kept_or_broken = search.verdict(&tried)
         ),
     };
-    let [now, then] = &tried.prices;
-    let not_in = search.not_in(tried.number);
-    let in_system = search.in_system(tried.number);
-    let mut how: Vec<String> = in_system.iter().map(ToString::to_string).collect();
-    how.dedup();
-    how.retain(|_| not_in.is_none());
-    if search.has_real_system() && in_system.is_empty() && finding <= Finding::Unproven {
-        how.push(tr!("We know no setting for it in this system").to_owned());
+    let [before, after] = &tried.prices;
+    let lacking_system = search.not_in(tried.number);
+    let system_settings = search.in_system(tried.number);
+    let mut instructions = Vec::new();
+    if lacking_system.is_none() {
+        instructions.extend(system_settings.iter().map(ToString::to_string));
+        instructions.dedup();
     }
-    let (breaks, price) = (
-        breaks(&tried.breaks, &comparison.now_broken),
-        price(
-            &search.extra_cost(tried.number),
-            tried.fix.unmeasured_price(),
-            !outage.is_empty(),
-        ),
+    // Findings are ordered from best to worst.
+    if search.has_real_system() && system_settings.is_empty() && finding <= Finding::Unproven {
+        instructions.push(tr!("We know no setting for it in this system").to_owned());
+    }
+    let breaks = describe_newly_broken(&tried.breaks, &comparison.now_broken);
+    let cost = fix_price(
+        &search.extra_cost(tried.number),
+        tried.fix.unmeasured_price(),
+        !outage.is_empty(),
     );
     let remark = search
         .remark(tried.number)
         .map(full_stop)
         .unwrap_or_default();
-    let gist = match (finding, search.other_timing(tried.number)) {
-        (Finding::Holds, _) => sentences(&[&outage, &price, &remark]),
-        (Finding::HoldsBut, _) => sentences(&[&outage, &full_stop(&breaks), &price, &remark]),
+    let summary = match (finding, search.other_timing(tried.number)) {
+        (Finding::Holds, _) => sentences(&[&outage, &cost, &remark]),
+        (Finding::HoldsBut, _) => sentences(&[&outage, &full_stop(&breaks), &cost, &remark]),
         (Finding::Luck, Some((timing, _))) => tr!(context: "a promise", "Broken if {timing}."),
         (Finding::Luck, None) => {
             tr!(context: "a promise", "Broken in {some_runs}.", some_runs = tried.seeds.share(tried.seeds.broken))
@@ -142,54 +143,56 @@ fn row(search: &FixSearch, is_advised: bool, tried: Tried) -> Option<FixRow> {
         name: tried.fix.name.clone(),
         why: tried.fix.why.clone(),
         verdict,
-        gist,
-        not_in: not_in.map_or_else(String::new, |system| tr!("Not available in {system}")),
-        how,
+        gist: summary,
+        not_in: lacking_system.map_or_else(String::new, |system| tr!("Not available in {system}")),
+        how: instructions,
         breaks,
-        also_keeps: titles(&comparison.also_kept),
+        also_keeps: list_titles(&comparison.also_kept),
         still: standing.first.clone(),
-        price,
-        measured: measured(now, then),
+        price: cost,
+        measured: compare_measurements(before, after),
         truth: comparison.truth,
     })
 }
 
-/// Names every promise that a change newly breaks: `often` under other seeds, or `here` in this run.
-fn breaks(often: &[Promise], here: &[Promise]) -> String {
-    let mut only_here = here.to_vec();
-    only_here.retain(|promise| !often.contains(promise));
-    let (promises, others) = (titles(often), titles(&only_here));
-    match (promises.is_empty(), others.is_empty()) {
-        (true, true) => String::new(),
-        (true, false) => tr!("In this run it breaks {promises}", promises = others),
-        (false, true) => tr!("It breaks {promises}"),
-        (false, false) => tr!("It breaks {promises}. In this run it also breaks {others}"),
+/// Names every promise that a change newly breaks, under other seeds or in this run.
+fn describe_newly_broken(in_other_runs: &[Promise], in_this_run: &[Promise]) -> String {
+    let mut only_in_this_run = in_this_run.to_vec();
+    only_in_this_run.retain(|promise| !in_other_runs.contains(promise));
+    let (promises, others) = (list_titles(in_other_runs), list_titles(&only_in_this_run));
+    match (promises.as_str(), others.as_str()) {
+        ("", "") => String::new(),
+        ("", _) => tr!("In this run it breaks {promises}", promises = others),
+        (_, "") => tr!("It breaks {promises}"),
+        _ => tr!("It breaks {promises}. In this run it also breaks {others}"),
     }
 }
 
-fn titles(promises: &[Promise]) -> String {
+fn list_titles(promises: &[Promise]) -> String {
     let titles: Vec<&str> = promises.iter().map(|promise| tr(promise.title())).collect();
     listed(&titles)
 }
 
-fn broken(before: &Standing, standing: &Standing) -> String {
+fn describe_still_broken(before: &Standing, standing: &Standing) -> String {
     let (violations, checked) = (standing.violations, standing.checked);
-    // One check can find several violations.
-    match violations <= checked {
-        _ if 2 * violations <= before.violations => tr!(
+    if 2 * violations <= before.violations {
+        tr!(
             "Still broken in this run, but less often: {how_often} instead of {how_often_before}",
             how_often = times(violations),
             how_often_before = times(before.violations)
-        ),
-        true => trn!(
+        )
+    } else if violations <= checked {
+        trn!(
             violations,
             "Still broken in this run: {violations} of {checked} checks failed",
             "Still broken in this run: {violations} of {checked} checks failed"
-        ),
-        false => tr!(
+        )
+    } else {
+        // One check can find several violations.
+        tr!(
             "Still broken in this run, {how_often}",
             how_often = times(violations)
-        ),
+        )
     }
 }
 
@@ -201,9 +204,9 @@ fn times(count: u32) -> String {
     }
 }
 
-/// What gets worse, in a sentence, apart from an outage of writes. The numbers are in the table. If the runs show no price, the
-/// fix may still have an `unmeasured` one.
-pub fn price(cost: &ExtraCost, unmeasured: Option<String>, has_outage: bool) -> String {
+/// Says in a sentence what a fix makes worse, apart from an outage of writes. If the runs show no cost, it returns
+/// `unmeasured`: a known cost that runs can't show.
+pub fn fix_price(cost: &ExtraCost, unmeasured: Option<String>, has_outage: bool) -> String {
     let flush = |us| {
         tr!(
             "writes wait for the disk ({time} here)",
@@ -215,6 +218,8 @@ pub fn price(cost: &ExtraCost, unmeasured: Option<String>, has_outage: bool) -> 
         tr!(context: "noun: the subject of “take 5 ms longer”", "writes"),
         tr!(context: "noun: the subject of “take 5 ms longer”", "reads"),
     ];
+    // Each array of `ExtraCost` has writes first, then reads.
+    const WRITES: usize = 0;
     for (kind, requests) in kinds.into_iter().enumerate() {
         match cost.latency_us[kind] {
             Some(Latency { p50: us @ 1.., .. }) => {
@@ -226,7 +231,7 @@ pub fn price(cost: &ExtraCost, unmeasured: Option<String>, has_outage: bool) -> 
             )),
             _ => {}
         }
-        if kind == 0 && has_outage {
+        if kind == WRITES && has_outage {
             continue;
         }
         if cost.needs_all[kind] {
@@ -244,62 +249,54 @@ pub fn price(cost: &ExtraCost, unmeasured: Option<String>, has_outage: bool) -> 
             .iter()
             .map(|node| tr!("{who} has more work", who = name(node))),
     );
-    match worse.is_empty() {
-        true if has_outage => String::new(),
-        true => unmeasured.unwrap_or_else(|| tr!("It costs nothing here.").to_owned()),
-        false => capital(&full_stop(&listed(&worse))),
+    if !worse.is_empty() {
+        capital(&full_stop(&listed(&worse)))
+    } else if has_outage {
+        String::new()
+    } else {
+        unmeasured.unwrap_or_else(|| tr!("It costs nothing here.").to_owned())
     }
 }
 
-/// All measurements.
-pub fn measured(now: &Price, then: &Price) -> Vec<BeforeAfter> {
-    let rank = |latency: Option<Latency>, of: fn(&Latency) -> u64| {
-        latency.map_or_else(|| "–".to_owned(), |latency| duration(of(&latency)))
+/// Pairs up the latencies, the counts of failed requests and the load of two runs.
+pub(crate) fn compare_measurements(before: &Price, after: &Price) -> Vec<BeforeAfter> {
+    let latency_row = |name, latencies: [Option<Latency>; 2], percentile: fn(Latency) -> u64| {
+        let [before, after] = latencies.map(|latency| {
+            latency
+                .map(percentile)
+                .map_or_else(|| "–".to_owned(), duration)
+        });
+        BeforeAfter {
+            name,
+            now: before,
+            then: after,
+        }
     };
-    let latency = |name, of: fn(&Price) -> Option<Latency>, at: fn(&Latency) -> u64| BeforeAfter {
-        name,
-        now: rank(of(now), at),
-        then: rank(of(then), at),
-    };
+    let writes = [before.write_latency_us, after.write_latency_us];
+    let reads = [before.read_latency_us, after.read_latency_us];
     let mut pairs = vec![
-        latency(
-            tr!("a usual write"),
-            |price| price.write_latency_us,
-            |us| us.p50,
-        ),
-        latency(
-            tr!("a slow write"),
-            |price| price.write_latency_us,
-            |us| us.p99,
-        ),
-        latency(
-            tr!("a usual read"),
-            |price| price.read_latency_us,
-            |us| us.p50,
-        ),
-        latency(
-            tr!("a slow read"),
-            |price| price.read_latency_us,
-            |us| us.p99,
-        ),
+        latency_row(tr!("a usual write"), writes, |us| us.p50),
+        latency_row(tr!("a slow write"), writes, |us| us.p99),
+        latency_row(tr!("a usual read"), reads, |us| us.p50),
+        latency_row(tr!("a slow read"), reads, |us| us.p99),
     ];
-    pairs.extend(COUNTS.map(|(name, number)| BeforeAfter {
+    pairs.extend(FAILURE_COUNTS.map(|(name, count)| BeforeAfter {
         name: tr_in("requests that a table counts", name),
-        now: number(now).to_string(),
-        then: number(then).to_string(),
+        now: count(before).to_string(),
+        then: count(after).to_string(),
     }));
     pairs.push(BeforeAfter {
         name: tr!("busiest copy"),
-        now: load(now),
-        then: load(then),
+        now: describe_load(before),
+        then: describe_load(after),
     });
     pairs
 }
 
-type Count = (&'static str, fn(&Price) -> u32);
+type NamedCount = (&'static str, fn(&Price) -> u32);
 
 /// Operations that did not go well for clients.
-const COUNTS: [Count; 4] = [
+const FAILURE_COUNTS: [NamedCount; 4] = [
     (
         msg!(context: "requests that a table counts", "refused"),
         |price| price.writes.refused + price.reads.refused,
@@ -318,8 +315,8 @@ const COUNTS: [Count; 4] = [
     ),
 ];
 
-/// "67 % on L".
-fn load(price: &Price) -> String {
+/// The busiest replica's share of the work: "67 % on L".
+fn describe_load(price: &Price) -> String {
     let load = price.busiest.as_ref();
     load.map_or_else(
         || "–".to_owned(),
@@ -394,7 +391,7 @@ mod tests {
         let (one, other) = (Promise::MonotonicReads, Promise::Convergence);
         let sets: [&[Promise]; 4] = [&[], &[one], &[other], &[one, other]];
         for (often, here) in sets.iter().flat_map(|often| sets.map(|here| (often, here))) {
-            let said = breaks(often, here);
+            let said = describe_newly_broken(often, here);
             for promise in [one, other] {
                 let is_broken = often.contains(&promise) || here.contains(&promise);
                 let named = said.matches(promise.title()).count();
@@ -412,7 +409,7 @@ mod tests {
                 violations,
                 first: None,
             };
-            broken(&standing, &standing)
+            describe_still_broken(&standing, &standing)
         };
         assert_eq!(
             said(12, 3),
@@ -428,14 +425,14 @@ mod tests {
         let flush = {
             let mut cost = ExtraCost::default();
             cost.flush_us = Some(20_000);
-            price(&cost, None, false)
+            fix_price(&cost, None, false)
         };
         assert_eq!(flush, "Writes wait for the disk (20 ms here).");
         let quorum = Fix::named("quorum").unwrap().unmeasured_price();
-        assert!(price(&ExtraCost::default(), quorum, false).starts_with("Writes wait or fail"));
+        assert!(fix_price(&ExtraCost::default(), quorum, false).starts_with("Writes wait or fail"));
         let unmeasured = Fix::named("last_write_wins").unwrap().unmeasured_price();
         assert_eq!(
-            price(&ExtraCost::default(), unmeasured, false),
+            fix_price(&ExtraCost::default(), unmeasured, false),
             "Of two conflicting writes, one is silently dropped."
         );
     }
@@ -459,7 +456,7 @@ mod tests {
         let now = with(25, 26, "L", 2);
         let story = Scenario::from_bytes(STORY).unwrap();
         let price = |now: &Price, then: &Price| {
-            price(
+            fix_price(
                 &ExtraCost::of([&story; 2], &[now.clone(), then.clone()]),
                 None,
                 false,
@@ -474,7 +471,7 @@ mod tests {
         assert_eq!(price(&with(25, 26, "L", 3), &now), "It costs nothing here.");
         let then = with(61, 61, "F1", 2);
         assert_eq!(price(&now, &then), "Writes take 36 ms longer.");
-        let p50 = &measured(&now, &then)[0];
+        let p50 = &compare_measurements(&now, &then)[0];
         assert_eq!(
             (p50.name, p50.now.as_str(), p50.then.as_str()),
             ("a usual write", "25 ms", "61 ms")

@@ -1,4 +1,4 @@
-//! A run's index, together with the lines that narrate the run.
+//! `NarrationIndex`: a run's lookup tables (`RunIndex`), together with the lines of text that narrate the run.
 
 use std::ops::Deref;
 use std::sync::Arc;
@@ -8,17 +8,25 @@ use replication::run::Run;
 use replication::scenario::{Scenario, StepTrigger};
 use run_index::RunIndex;
 
-/// A line of narration, with the number of records after which it is said. `usize::MAX` is the end.
-pub type Line = (usize, String);
+/// The `record_count` of a line that is shown at the end of the run.
+pub(crate) const AT_END: usize = usize::MAX;
+
+/// A line that was generated for an edited story.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct GeneratedLine {
+    /// The number of records after which the line is shown, or [`AT_END`].
+    pub record_count: usize,
+    pub text: String,
+}
 
 /// A [`RunIndex`], to which it dereferences, and the narration of that run.
 #[derive(Clone, Debug, Default)]
 pub struct NarrationIndex {
-    facts: RunIndex,
-    /// The captions that the author of a figure has written for this run, each with its moment.
+    run_index: RunIndex,
+    /// The captions that the author of an embedded figure has written for this run, each with its time.
     pub captions: Vec<(SimTime, String)>,
     /// The generated narration of a story that the user has edited.
-    pub(crate) edited_lines: Vec<Line>,
+    pub(crate) generated_lines: Vec<GeneratedLine>,
     /// How many records an edited story has in common with the run before the edit, as far as both were simulated.
     pub(crate) common_records: usize,
     /// The lines that are attached to clients' steps and to entries of the script.
@@ -30,7 +38,7 @@ pub struct NarrationIndex {
 impl NarrationIndex {
     /// Indexes the records that are new since the last call.
     pub fn update(&mut self, run: &dyn Run) {
-        self.facts.update(run);
+        self.run_index.update(run);
         let scenario = run.scenario();
         if !(self.scenario.as_ref()).is_some_and(|known| Arc::ptr_eq(known, scenario)) {
             self.step_lines.clear();
@@ -44,7 +52,7 @@ impl NarrationIndex {
     /// Copies the captions and the generated narration from another index of the same run.
     pub fn copy_lines_from(&mut self, other: &NarrationIndex) {
         self.captions.clone_from(&other.captions);
-        self.edited_lines.clone_from(&other.edited_lines);
+        self.generated_lines.clone_from(&other.generated_lines);
         self.common_records = other.common_records;
     }
 }
@@ -53,6 +61,6 @@ impl Deref for NarrationIndex {
     type Target = RunIndex;
 
     fn deref(&self) -> &RunIndex {
-        &self.facts
+        &self.run_index
     }
 }

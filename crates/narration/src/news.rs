@@ -1,59 +1,51 @@
-//! What has happened to copies and links, in the playground's words.
+//! Short sentences about faults and conflicts, for the playground's captions: "F1 is down. The network is cut."
+//!
+//! They describe the state at the cursor, the run's current playback time.
 
 use replication::primitives::time::SimTime;
-use replication::run::Run;
+use replication::run::{NodeView, Run};
 use replication::trace::{Kept, Kind};
 use run_index::{Moment, Vacancy};
 use text::language::sentences;
 use text::{tr, trn};
 
-use crate::captions::first_sentence;
 use crate::index::NarrationIndex;
-use crate::phrases::events::words;
+use crate::phrases::events;
 use crate::quantity::listed;
 use crate::role_names::stage_names;
-use crate::state::disturbed_words;
+use crate::sentence::split_first_sentence;
+use crate::state::describe_message_fault;
 use crate::wording::Wording;
 
-/// The faults that are in force at the cursor. It is empty if all is well.
+/// Describes the faults that are in force. The text is empty if all is well.
 pub fn faults(run: &dyn Run, index: &NarrationIndex) -> String {
     let names = stage_names(run, index);
     let moment = Moment::new(run, index).with_names(&names);
-    let down = Vec::from_iter(
-        moment
-            .nodes()
-            .iter()
-            .filter(|node| !node.up)
-            .map(|node| names.node(node.id)),
-    );
-    let fallen_back = moment
-        .replicas()
-        .find(|node| node.up && node.logs.iter().any(|log| log.fallen_back));
-    let all = [
-        (
-            !down.is_empty(),
-            &*trn!(
-                down.len(),
-                "{who} is down.",
-                "{who} are down.",
-                who = listed(&down)
-            ),
-        ),
-        (
-            run.links().iter().any(|link| link.cut),
-            tr!("The network is cut."),
-        ),
-        (true, vacancy(run, index)),
-        (
-            fallen_back.is_some(),
-            if fallen_back.is_some_and(|node| moment.is_deposed(node)) {
-                tr!("The old leader has stopped waiting for followers.")
-            } else {
-                tr!("The leader has stopped waiting for followers.")
-            },
-        ),
-    ];
-    sentences(&all.map(|(holds, say)| if holds { say } else { "" }))
+    let down = moment.nodes().iter().filter(|node| !node.up);
+    let down = Vec::from_iter(down.map(|node| names.node(node.id)));
+    let mut faults = Vec::new();
+    if !down.is_empty() {
+        faults.push(trn!(
+            down.len(),
+            "{who} is down.",
+            "{who} are down.",
+            who = listed(&down)
+        ));
+    }
+    if run.links().iter().any(|link| link.cut) {
+        faults.push(tr!("The network is cut.").to_owned());
+    }
+    faults.push(vacancy(run, index).to_owned());
+    // A semi-synchronous leader that has fallen back to asynchronous replication.
+    let has_fallen_back = |node: &&NodeView| node.up && node.logs.iter().any(|log| log.fallen_back);
+    if let Some(leader) = moment.replicas().find(has_fallen_back) {
+        faults.push(if moment.is_deposed(leader) {
+            tr!("The old leader has stopped waiting for followers.").to_owned()
+        } else {
+            tr!("The leader has stopped waiting for followers.").to_owned()
+        });
+    }
+    sentences(&faults)
 }
 
 /// Whether writes need a leader, and there is none.
@@ -61,24 +53,24 @@ pub fn lacks_leader(run: &dyn Run, index: &NarrationIndex) -> bool {
     Moment::new(run, index).vacancy().is_some()
 }
 
-/// Says that a leader is missing. It is empty if none is.
+/// Says that a leader is missing. The text is empty if none is.
 pub fn vacancy(run: &dyn Run, index: &NarrationIndex) -> &'static str {
     let moment = Moment::new(run, index);
     match moment.vacancy() {
         None => "",
-        // Only the model has a leader for the order of their writes.
+        // With many leaders, the node that orders the writes is a leader only in the model.
         Some(_) if moment.is_multi_leader() => tr!("The copies can’t agree on an order of writes."),
         Some(Vacancy::Total) => tr!("Nobody leads."),
         Some(Vacancy::Partial) => tr!("A partition has no leader."),
     }
 }
 
-/// What was done to a copy, a link or a message at a moment up to the cursor.
+/// Describes the first change to a replica, a link or a message at time `at`, which must not be after the cursor.
 pub fn fault_at(run: &dyn Run, index: &NarrationIndex, at: SimTime) -> Option<String> {
     let names = stage_names(run, index);
     let moment = Moment::new(run, index).with_names(&names);
     let record = moment.state_changes().find(|record| record.at == at)?;
-    let say = match record.kind {
+    let text = match record.kind {
         Kind::Crashed { node, .. }
             if node.0 == 0 && moment.has_logs() && !moment.is_multi_leader() =>
         {
@@ -86,13 +78,13 @@ pub fn fault_at(run: &dyn Run, index: &NarrationIndex, at: SimTime) -> Option<St
         }
         Kind::Crashed { node, .. } => tr!("{name} has crashed.", name = names.node(node)),
         Kind::Restarted { node } => tr!("{name} is back.", name = names.node(node)),
-        Kind::Dropped | Kind::Delayed { .. } => disturbed_words(&moment, record)?,
-        _ => words(&moment, record.seq)?,
+        Kind::Dropped | Kind::Delayed { .. } => describe_message_fault(&moment, record)?,
+        _ => events::words(&moment, record.seq)?,
     };
-    Some(first_sentence(&say).0.to_owned())
+    Some(split_first_sentence(&text).0.to_owned())
 }
 
-/// The last conflict up to the cursor, if it has cost a write.
+/// Describes the latest conflict, if one write won and the other was dropped.
 pub fn conflict_words(run: &dyn Run, index: &NarrationIndex) -> Option<String> {
     let moment = Moment::new(run, index);
     let record = moment.last_state_change(|kind| matches!(kind, Kind::Conflict { .. }))?;

@@ -1,7 +1,6 @@
-//! Times, numbers and lists in words: those of the crate `text`, each as a `String`.
+//! Formats times, numbers and lists. These are the functions of the crate `text`, each returning a `String`.
 
 pub use text::language::{listed, uncapitalised};
-pub use text::number::percent;
 pub use text::time::duration;
 
 /// A moment, as the time since the start of the run: "330 ms", "1.842 s".
@@ -14,12 +13,12 @@ pub fn clock(us: u64) -> String {
     text::time::clock(us).to_string()
 }
 
-/// A fraction of a power of ten: "1.5", "20".
-pub fn decimal(parts: u64, of: u64) -> String {
-    text::number::decimal(parts, of).to_string()
+/// A fraction whose denominator is a power of ten: "1.5", "20".
+pub fn decimal(numerator: u64, denominator: u64) -> String {
+    text::number::decimal(numerator, denominator).to_string()
 }
 
-/// How long somebody has waited, in whole milliseconds: "53 ms", "1.2 s".
+/// A duration, rounded to whole milliseconds: "53 ms", "1.2 s".
 pub fn wait_words(us: u64) -> String {
     duration(us.saturating_add(500) / 1000 * 1000)
 }

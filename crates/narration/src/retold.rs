@@ -1,5 +1,7 @@
-//! The narration of a story that somebody has changed. It has the story's own lines until something differs, and then
-//! it says what differs.
+//! Generates the narration of an edited story (a hand-written scenario whose settings or script somebody has changed).
+//!
+//! The story's own lines are kept as long as the edited run is the same as the original. After that, generated lines say
+//! what differs: what a client sees now, and which promises (guarantees) are kept or broken.
 
 use replication::fixes::Sample;
 use replication::primitives::ids::{ClientId, Value};
@@ -9,22 +11,20 @@ use replication::scenario::NarrationEvent;
 use replication::trace::{Action, Kind, Outcome};
 use replication::warning::beyond_the_model;
 use run_index::{
-    Moment, RequestEnd, first_relevant_violations, first_violation_index, first_violations,
-    is_relevant,
+    Moment, first_relevant_violations, first_violation_index, first_violations, is_relevant,
 };
 use text::language::{sentences, story_text};
 use text::{tr, trn};
 
-use crate::branches::describe_change;
-use crate::captions::{Caption, first_sentence};
-use crate::index::{Line, NarrationIndex};
-use crate::phrases::promises::unsure_words;
+use crate::captions::Caption;
+use crate::index::{AT_END, GeneratedLine, NarrationIndex};
+use crate::phrases::promises::{quoted_title, unsure_words};
 use crate::quantity::{duration, listed};
-use crate::story_lines::{NarrationLine, numbered, set_off, step_lines};
+use crate::scenario_change::describe_change;
+use crate::story_lines::{NarrationLine, step_lines, trigger_record_count, with_occurrence};
 use crate::wording::Wording;
 
-/// How many promises one sentence may name.
-const NAMES_MAX: usize = 2;
+const LISTED_PROMISES_MAX: usize = 2;
 
 /// Who changed a story.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -35,253 +35,274 @@ pub enum ChangedBy {
     Link,
 }
 
-/// Writes the narration of a changed story: how it differs from the run before the change, as far as both are known.
-/// `others` are the runs of the changed story under other seeds, once they are made.
+/// Generates the lines for the edited `run`, as far as it and the `original` have been simulated, and stores them in `index`.
+/// `other_seeds` has the results of the edited story under other seeds, once they are available.
 pub fn retell(
     index: &mut NarrationIndex,
     run: &dyn Run,
-    (before, its): (&dyn Run, &NarrationIndex),
-    by: ChangedBy,
-    others: Option<&Sample>,
+    (original, original_index): (&dyn Run, &NarrationIndex),
+    changed_by: ChangedBy,
+    other_seeds: Option<&Sample>,
 ) {
-    let same = in_common(run, before, index.common_records);
-    let (moment, before) = (Moment::new(run, index), Moment::new(before, its));
-    let mut lines = retold(&moment, &before, same, by, others);
-    // A step keeps its line as long as nothing differs.
-    let is_with_a_record =
-        |line: &NarrationLine<'_>| line.at == NarrationLine::after(&before, line.after, "").at;
-    let kept = step_lines(&before, its).filter(|line| line.after <= same && is_with_a_record(line));
-    lines.extend(kept.map(|line| (line.after, line.say.to_owned())));
-    (index.edited_lines, index.common_records) = (lines, same);
+    let common_records = common_prefix_len(run, original, index.common_records);
+    let (edited, original) = (
+        Moment::new(run, index),
+        Moment::new(original, original_index),
+    );
+    let mut lines = generate_lines(&edited, &original, common_records, changed_by, other_seeds);
+    // A step keeps its line as long as nothing differs, unless the line is timed between two records.
+    for line in step_lines(&original, original_index) {
+        let record_at = NarrationLine::after_records(&original, line.record_count, "").at;
+        if line.record_count <= common_records && line.at == record_at {
+            lines.push(new_line(line.record_count, line.text.to_owned()));
+        }
+    }
+    (index.generated_lines, index.common_records) = (lines, common_records);
 }
 
-/// What a change has done to one violation of the run before it. `None` if it has not helped. `lit` is what is broken at the
-/// same event now.
+/// Says how an edit has cured a `violation` of the original run. `None` if it has not.
+/// `remaining` is a violation that the edited run has at the same event.
 pub fn answer(
     (run, index): (&dyn Run, &NarrationIndex),
-    (before, its): (&dyn Run, &NarrationIndex),
+    (original, original_index): (&dyn Run, &NarrationIndex),
     violation: &Violation,
-    lit: Option<&Violation>,
+    remaining: Option<&Violation>,
 ) -> Option<Caption> {
-    let (moment, before) = (Moment::new(run, index), Moment::new(before, its));
+    let (edited, original) = (
+        Moment::new(run, index),
+        Moment::new(original, original_index),
+    );
     let is_kept = run.ended().is_some() && first_violation_index(run, violation.promise).is_none();
-    let say = match seen(&moment, &before, violation, ChangedBy::Reader) {
-        Some((_, say)) => say,
+    let text = match corrected_read_line(&edited, &original, violation, ChangedBy::Reader) {
+        Some(line) => line.text,
         None if is_kept => {
-            let broken = lit.map(|lit| still_breaks(&[lit.promise]));
-            sentences(&[keeps(run, &[violation.promise]), broken.unwrap_or_default()])
+            let broken = remaining.map(|other| describe_still_broken(&[other.promise]));
+            sentences(&[
+                describe_kept(run, &[violation.promise]),
+                broken.unwrap_or_default(),
+            ])
         }
         None => return None,
     };
-    let (headline, text) = first_sentence(&say);
-    Some(Caption {
-        headline: headline.to_owned(),
-        text: text.to_owned(),
-    })
+    Some(Caption::from_sentences(&text))
 }
 
-/// The promises that the run before a change breaks, and the run after it does not.
-pub fn saved(now: &dyn Run, before: &dyn Run) -> Vec<Promise> {
-    let old = first_violations(before).map(|first| first.promise);
-    old.filter(|promise| first_violations(now).all(|first| first.promise != *promise))
+/// Returns the promises that the original run breaks, and the edited run does not.
+pub fn saved(edited: &dyn Run, original: &dyn Run) -> Vec<Promise> {
+    first_violations(original)
+        .map(|violation| violation.promise)
+        .filter(|promise| first_violations(edited).all(|violation| violation.promise != *promise))
         .collect()
 }
 
-/// The lines for a run, as far as it is known. `before` is the run before the change, and `same` is how many records
-/// the two have in common.
-fn retold(
-    moment: &Moment<'_>,
-    before: &Moment<'_>,
-    same: usize,
-    by: ChangedBy,
-    others: Option<&Sample>,
-) -> Vec<Line> {
-    let (old, new) = (before.run.scenario(), moment.run.scenario());
-    // A change during the run is no difference at the start.
-    let is_from_start = old.script.len() == new.script.len() && old.settings != new.settings
+fn new_line(record_count: usize, text: String) -> GeneratedLine {
+    GeneratedLine { record_count, text }
+}
+
+/// An opening line about the edit, the story's lines that still hold, a line for each corrected read, and a closing line.
+fn generate_lines(
+    edited: &Moment<'_>,
+    original: &Moment<'_>,
+    common_records: usize,
+    changed_by: ChangedBy,
+    other_seeds: Option<&Sample>,
+) -> Vec<GeneratedLine> {
+    let (old, new) = (original.run.scenario(), edited.run.scenario());
+    let mut lines = Vec::new();
+    // An edit that takes effect during the run is no difference at the start.
+    let differs_from_start = old.script.len() == new.script.len() && old.settings != new.settings
         || old.settings.options != new.settings.options
         || old.structure != new.structure;
-    let start = is_from_start.then(|| {
-        let seeds = (moment.run.seed(), moment.run.seed());
-        let change = describe_change(old, new, seeds);
-        let now_or_here = if by == ChangedBy::Reader {
-            tr!(context: "in “What is different …”", "now")
-        } else {
-            tr!(context: "in “What is different …”", "here")
+    if differs_from_start {
+        let change = describe_change(old, new, (edited.run.seed(), edited.run.seed()));
+        let now_or_here = match changed_by {
+            ChangedBy::Reader => tr!(context: "in “What is different …”", "now"),
+            ChangedBy::Link => tr!(context: "in “What is different …”", "here"),
         };
-        (0, tr!("What is different {now_or_here}: {change}."))
+        lines.push(new_line(
+            0,
+            tr!("What is different {now_or_here}: {change}."),
+        ));
+    }
+    for (line, occurrence) in with_occurrence(&old.narration) {
+        let may_be_wrong = match line.on {
+            // The opening line is about the settings, and the closing line about the results.
+            NarrationEvent::Start | NarrationEvent::End => true,
+            // The read policy does not affect a finished write, but the write's line may mention it.
+            NarrationEvent::Acknowledged => {
+                edited.run.settings().reads != original.run.settings().reads
+            }
+            _ => false,
+        };
+        if !may_be_wrong
+            && let Some(record_count) = trigger_record_count(edited, line.on, occurrence)
+            && record_count <= common_records
+        {
+            lines.push(new_line(record_count, story_text(&line.say).to_owned()));
+        }
+    }
+    let closing_text = edited.run.ended().and_then(|_| {
+        compare_promises(edited, original, changed_by, other_seeds)
+            .or_else(|| compare_service(edited, original, changed_by))
     });
-    let own = numbered(&old.narration);
-    // The first line is about the settings, and the last one about the results. Both may be wrong now.
-    let own =
-        own.filter(|(line, _)| !matches!(line.on, NarrationEvent::Start | NarrationEvent::End));
-    // Other settings for reads don't affect a finished write, but its line may mention them.
-    let reads_same = moment.run.settings().reads == before.run.settings().reads;
-    let own = own.filter(|(line, _)| reads_same || line.on != NarrationEvent::Acknowledged);
-    let own = own.filter_map(|(line, number)| {
-        let at = set_off(moment, line.on, number).filter(|at| *at <= same)?;
-        Some((at, story_text(&line.say).to_owned()))
-    });
-    let seen = first_relevant_violations(before.run)
-        .filter_map(|violation| seen(moment, before, violation, by));
-    let end = moment.run.ended().and_then(|_| {
-        let promises = end(moment, before, by, others);
-        promises.or_else(|| served(moment, before, by))
-    });
-    let end = end.map(|say| (usize::MAX, say));
-    let mut all: Vec<Line> = start
-        .into_iter()
-        .chain(own)
-        .chain(seen)
-        .chain(end)
-        .collect();
+    for violation in first_relevant_violations(original.run) {
+        lines.extend(corrected_read_line(edited, original, violation, changed_by));
+    }
+    lines.extend(closing_text.map(|text| new_line(AT_END, text)));
     // One read may have broken several promises, which gives the same line several times.
-    all.dedup();
-    all
+    lines.dedup();
+    lines
 }
 
-/// How many records two runs have in common. It is known to be at least `known`.
-fn in_common(now: &dyn Run, before: &dyn Run, known: usize) -> usize {
-    let pairs = now.records().iter().zip(before.records()).skip(known);
-    known + pairs.take_while(|(one, other)| one == other).count()
+/// The number of leading records that two runs have in common, which is known to be at least `known`.
+fn common_prefix_len(edited: &dyn Run, original: &dyn Run, known: usize) -> usize {
+    let pairs = edited.records().iter().zip(original.records()).skip(known);
+    known + pairs.take_while(|(a, b)| a == b).count()
 }
 
-/// What a client sees now, if it saw something wrong before. `None` if that is wrong again, or not known yet.
-fn seen(
-    moment: &Moment<'_>,
-    before: &Moment<'_>,
+/// Says what a client sees in the edited run, if its read was a `violation` in the original.
+/// `None` if the read is wrong again, or has not been simulated yet.
+fn corrected_read_line(
+    edited: &Moment<'_>,
+    original: &Moment<'_>,
     violation: &Violation,
-    by: ChangedBy,
-) -> Option<Line> {
-    let Kind::Saw { op, key, held, .. } = before.record(violation.at)?.kind else {
+    changed_by: ChangedBy,
+) -> Option<GeneratedLine> {
+    let Kind::Saw { op, key, held, .. } = original.record(violation.at)?.kind else {
         return None;
     };
-    let facts = moment.index.requests.get(op)?;
-    let RequestEnd {
-        seq: ended,
-        outcome,
-        ..
-    } = facts.end?;
-    let all = moment.run.violations();
-    let of_read = || {
-        all.iter()
-            .filter(|other| moment.wrong_read(other) == Some(op))
+    let request = edited.index.requests.get(op)?;
+    let end = request.end?;
+    let violations = edited.run.violations();
+    let violations_of_read = || {
+        violations
+            .iter()
+            .filter(|other| edited.wrong_read(other) == Some(op))
     };
-    let is_again = |other: &Violation| other.promise == violation.promise && other.at <= ended;
-    if all.iter().any(is_again) || of_read().any(|other| is_relevant(moment.run, other.promise)) {
+    let is_repeat = |other: &Violation| other.promise == violation.promise && other.at <= end.seq;
+    if violations.iter().any(is_repeat)
+        || violations_of_read().any(|other| is_relevant(edited.run, other.promise))
+    {
         return None;
     }
-    let who = moment.names.client(op.client);
-    let during = moment
+    let who = edited.names.client(op.client);
+    let during_read = edited
         .run
         .records()
-        .get(facts.invoked.index()..=ended.index());
-    let found = during?.iter().find_map(|record| match record.kind {
+        .get(request.invoked.index()..=end.seq.index())?;
+    let found = during_read.iter().find_map(|record| match record.kind {
         Kind::Saw {
-            op: of,
-            key: what,
+            op: other_op,
+            key: other_key,
             held,
             ..
-        } if (of, what) == (op, key) => Some(held),
+        } if (other_op, other_key) == (op, key) => Some(held),
         _ => None,
     });
-    let shown = |of: &Moment<'_>, value| match value {
-        Value::Number(_) => of.value_label(key, value),
-        _ => of.quoted_value(value),
+    let label = |moment: &Moment<'_>, value| match value {
+        Value::Number(_) => moment.value_label(key, value),
+        _ => moment.quoted_value(value),
     };
-    let say = match (found, by) {
-        // It breaks a stronger promise, so it is not simply right.
-        (Some(_), ChangedBy::Reader) if of_read().next().is_some() => tr!(
+    let text = match (found, changed_by) {
+        // The read breaks a stronger promise, so it is not simply right.
+        (Some(_), ChangedBy::Reader) if violations_of_read().next().is_some() => tr!(
             "This time, {who}’s read keeps “{title}”.",
             title = tr(violation.promise.title())
         ),
         (Some(found), ChangedBy::Reader) if found.value != held.value => tr!(
             "Now {who} sees {value}. Before your change, it was {old_value}.",
-            value = shown(moment, found.value),
-            old_value = shown(before, held.value)
+            value = label(edited, found.value),
+            old_value = label(original, held.value)
         ),
         (Some(_), ChangedBy::Reader) => tr!("This time, what {who} sees is right."),
         (Some(found), ChangedBy::Link) => {
-            tr!("{who} sees {value}.", value = shown(moment, found.value))
+            tr!("{who} sees {value}.", value = label(edited, found.value))
         }
-        (None, _) if outcome == Outcome::Answered => return None,
+        (None, _) if end.outcome == Outcome::Answered => return None,
         (None, _) => tr!("{who} gets no answer."),
     };
-    Some((ended.index() + 1, say))
+    Some(new_line(end.seq.index() + 1, text))
 }
 
-/// How the promises fare that one of the runs breaks; `None` if neither breaks any.
-fn end(
-    moment: &Moment<'_>,
-    before: &Moment<'_>,
-    by: ChangedBy,
-    others: Option<&Sample>,
+/// Says which promises the edit has saved, left broken or newly broken. `None` if there are none.
+fn compare_promises(
+    edited: &Moment<'_>,
+    original: &Moment<'_>,
+    changed_by: ChangedBy,
+    other_seeds: Option<&Sample>,
 ) -> Option<String> {
-    let was_broken =
-        |promise: &Promise| first_violations(before.run).any(|it| it.promise == *promise);
-    // A system that was never meant to be linearizable is not, with or without the change.
-    let broken = first_violations(moment.run).map(|first| first.promise);
-    let is_news = |promise: &Promise| {
-        *promise != Promise::Linearizable && moment.run.scenario().goal.is_none()
+    let was_broken = |promise: &Promise| {
+        first_violations(original.run).any(|violation| violation.promise == *promise)
     };
-    let broken = broken.filter(|promise| is_relevant(moment.run, *promise) || is_news(promise));
-    let (still, more): (Vec<_>, Vec<_>) = broken.partition(was_broken);
-    let kept = saved(moment.run, before.run);
-    let first = match (by, kept.is_empty()) {
-        (ChangedBy::Reader, false) => keeps_with_odds(moment.run, &kept, others),
-        _ => keeps(moment.run, &kept),
+    // A system that was never meant to be linearizable is not, with or without the edit.
+    let is_notable = |promise: &Promise| {
+        is_relevant(edited.run, *promise)
+            || *promise != Promise::Linearizable && edited.run.scenario().goal.is_none()
     };
-    let mut said = vec![
-        first,
-        still_breaks(&still),
-        this_run(&more, |promises| tr!("This run now breaks {promises}.")),
+    let broken = first_violations(edited.run).map(|violation| violation.promise);
+    let (still_broken, newly_broken): (Vec<_>, Vec<_>) =
+        broken.filter(is_notable).partition(was_broken);
+    let kept = saved(edited.run, original.run);
+    let mut parts = vec![
+        if changed_by == ChangedBy::Reader && !kept.is_empty() {
+            describe_kept_or_lucky(edited.run, &kept, other_seeds)
+        } else {
+            describe_kept(edited.run, &kept)
+        },
+        describe_still_broken(&still_broken),
+        sentence_about(&newly_broken, |promises| {
+            tr!("This run now breaks {promises}.")
+        }),
     ];
-    // A write that is never "done" can't break a promise, but it is missing all the same.
+    // A write that is never acknowledged can't break a promise, but it is missing all the same.
     if !kept.is_empty()
-        && let [after, at_first] = [moment, before].map(|run| Served::of(run).not_done)
-        && after > at_first
+        && let [unacked, unacked_before] =
+            [edited, original].map(|run| ServiceStats::of(run).unacked_writes)
+        && unacked > unacked_before
     {
-        said.push(tr!(
+        parts.push(tr!(
             "But {clause}, so the client must try again.",
-            clause = not_done(after)
+            clause = describe_unacked_writes(unacked)
         ));
     }
-    Some(sentences(&said)).filter(|said| !said.is_empty())
+    Some(sentences(&parts)).filter(|text| !text.is_empty())
 }
 
-/// Says that a run keeps these promises and, once other runs are made, whether that was luck.
-fn keeps_with_odds(run: &dyn Run, kept: &[Promise], others: Option<&Sample>) -> String {
+/// Says that a run keeps these promises and, once there are runs under other seeds, whether that was luck.
+fn describe_kept_or_lucky(run: &dyn Run, kept: &[Promise], other_seeds: Option<&Sample>) -> String {
     // The other runs judge only the standard promises.
-    let Some(others) = others.filter(|_| kept.iter().all(|it| it.is_standard())) else {
-        return keeps(run, kept);
+    let others = match other_seeds {
+        Some(others) if kept.iter().all(|promise| promise.is_standard()) => others,
+        _ => return describe_kept(run, kept),
     };
-    let broken = |promise: Promise| others.broken(promise);
-    let (sure, lucky): (Vec<_>, Vec<_>) = kept.iter().partition(|it| broken(**it) == 0);
-    let is_meant = |promise: &&Promise| is_relevant(run, **promise);
+    let (sure, lucky): (Vec<_>, Vec<_>) = kept
+        .iter()
+        .partition(|promise| others.broken(**promise) == 0);
+    let is_story_subject = |promise: &&Promise| is_relevant(run, **promise);
     let we_ran_it = trn!(
         others.len(),
         "We ran this story {count} more times with other delays",
         "We ran this story {count} more times with other delays",
         count = others.len()
     );
-    let luck = lucky
-        .iter()
-        .find(is_meant)
-        .or(lucky.first().filter(|_| sure.is_empty()));
-    let luck = luck.map(|promise| {
+    let lucky_promise = match lucky.iter().find(is_story_subject) {
+        None if sure.is_empty() => lucky.first(),
+        found => found,
+    };
+    let luck = lucky_promise.map(|promise| {
         tr!(
             "{we_ran_it}, and “{promise}” was broken in {count} of them.",
             promise = tr(promise.title()),
-            count = broken(*promise)
+            count = others.broken(*promise)
         )
     });
     match luck {
         None => sentences(&[
-            keeps(run, &sure),
+            describe_kept(run, &sure),
             tr!("{we_ran_it}, and the result was the same."),
         ]),
-        Some(luck) if sure.iter().any(|promise| is_meant(&promise)) => {
-            sentences(&[keeps(run, &sure), luck])
+        Some(luck) if sure.iter().any(|promise| is_story_subject(&promise)) => {
+            sentences(&[describe_kept(run, &sure), luck])
         }
         Some(luck) => tr!(
             "This run went well, but that was luck. {sentence}",
@@ -290,33 +311,32 @@ fn keeps_with_odds(run: &dyn Run, kept: &[Promise], others: Option<&Sample>) -> 
     }
 }
 
-/// A sentence about some promises. It is empty without promises.
-fn this_run(promises: &[Promise], say: fn(String) -> String) -> String {
+/// Fills `template` with the titles of the promises. The text is empty if there are none.
+fn sentence_about(promises: &[Promise], template: fn(String) -> String) -> String {
     match promises {
         [] => String::new(),
-        promises => say(named(promises)),
+        promises => template(list_titles(promises)),
     }
 }
 
-fn keeps(run: &dyn Run, promises: &[Promise]) -> String {
+fn describe_kept(run: &dyn Run, promises: &[Promise]) -> String {
     let beyond = beyond_the_model(run.scenario());
     let (unsure, kept): (Vec<_>, Vec<_>) = promises
         .iter()
         .partition(|promise| beyond.contains(promise));
     sentences(&[
-        this_run(&kept, |promises| tr!("This run keeps {promises}.")),
+        sentence_about(&kept, |promises| tr!("This run keeps {promises}.")),
         unsure_words(&unsure).unwrap_or_default(),
     ])
 }
 
-fn still_breaks(promises: &[Promise]) -> String {
-    this_run(promises, |promises| {
+fn describe_still_broken(promises: &[Promise]) -> String {
+    sentence_about(promises, |promises| {
         tr!("This run still breaks {promises}.")
     })
 }
 
-/// How many writes are not "done", in words.
-fn not_done(writes: usize) -> String {
+fn describe_unacked_writes(writes: usize) -> String {
     match writes {
         0 => tr!("every write is “done”").to_owned(),
         count => trn!(
@@ -327,15 +347,20 @@ fn not_done(writes: usize) -> String {
     }
 }
 
-/// What a change means for the clients, if neither run breaks a promise that the story is about. `None` if the end of the run before the change is not
-/// known yet.
-fn served(moment: &Moment<'_>, before: &Moment<'_>, by: ChangedBy) -> Option<String> {
-    before.run.ended()?;
-    let (old, new) = (Served::of(before), Served::of(moment));
-    let wait = duration(new.longest_us);
-    let (here, was) = if new.not_done != old.not_done {
-        let here = not_done(new.not_done);
-        let was = match old.not_done {
+/// Says what an edit means for the clients, if neither run breaks a promise that the story is about: a different number
+/// of unacknowledged writes, or a longest wait that differs by more than a factor of two.
+/// `None` if the original run has not been simulated to its end.
+fn compare_service(
+    edited: &Moment<'_>,
+    original: &Moment<'_>,
+    changed_by: ChangedBy,
+) -> Option<String> {
+    original.run.ended()?;
+    let (old, new) = (ServiceStats::of(original), ServiceStats::of(edited));
+    let wait = duration(new.longest_wait_us);
+    let (clause, old_clause) = if new.unacked_writes != old.unacked_writes {
+        let clause = describe_unacked_writes(new.unacked_writes);
+        let old_clause = match old.unacked_writes {
             0 => {
                 tr!(context: "writes; “done” is left out at the end", "every write was").to_owned()
             }
@@ -343,15 +368,17 @@ fn served(moment: &Moment<'_>, before: &Moment<'_>, by: ChangedBy) -> Option<Str
                 trn!(context: "writes; “done” is left out at the end", count, "1 was not", "{count} were not")
             }
         };
-        (here, was)
-    } else if new.longest_us.abs_diff(old.longest_us) > new.longest_us.min(old.longest_us) {
-        let was =
-            tr!(context: "the longest wait", "it was {time}", time = duration(old.longest_us));
-        let here = tr!("the longest wait for an answer is {wait}");
-        (here, was)
+        (clause, old_clause)
+    } else if new.longest_wait_us.abs_diff(old.longest_wait_us)
+        > new.longest_wait_us.min(old.longest_wait_us)
+    {
+        let old_clause =
+            tr!(context: "the longest wait", "it was {time}", time = duration(old.longest_wait_us));
+        let clause = tr!("the longest wait for an answer is {wait}");
+        (clause, old_clause)
     } else {
-        let mut broken = first_violations(moment.run).chain(first_violations(before.run));
-        let say = match (broken.next(), by) {
+        let mut broken = first_violations(edited.run).chain(first_violations(original.run));
+        let text = match (broken.next(), changed_by) {
             (None, ChangedBy::Reader) => tr!("No promise is broken, with or without your change."),
             (None, ChangedBy::Link) => tr!("No promise is broken here."),
             (Some(_), ChangedBy::Reader) => {
@@ -361,65 +388,50 @@ fn served(moment: &Moment<'_>, before: &Moment<'_>, by: ChangedBy) -> Option<Str
                 tr!("No promise that this story is about is broken here.")
             }
         };
-        return Some(say.to_owned());
+        return Some(text.to_owned());
     };
-    Some(match by {
-        ChangedBy::Reader => tr!(
-            "Now {clause}. Before your change, {old_clause}.",
-            clause = here,
-            old_clause = was
-        ),
-        ChangedBy::Link => tr!("Here, {clause}.", clause = here),
+    Some(match changed_by {
+        ChangedBy::Reader => tr!("Now {clause}. Before your change, {old_clause}.",),
+        ChangedBy::Link => tr!("Here, {clause}."),
     })
 }
 
-/// What the clients of a run got.
-struct Served {
-    /// How many writes ended without a "done" for their client.
-    not_done: usize,
-    /// The longest time that a client waited.
-    longest_us: u64,
+/// How well a run has served its clients.
+struct ServiceStats {
+    /// The number of writes that ended without an acknowledgement for their client.
+    unacked_writes: usize,
+    longest_wait_us: u64,
 }
 
-impl Served {
-    fn of(moment: &Moment<'_>) -> Served {
+impl ServiceStats {
+    fn of(moment: &Moment<'_>) -> ServiceStats {
         let records = moment.run.records();
         let clients = 0..moment.run.scenario().clients.len();
-        let ops = clients.flat_map(|client| {
+        let requests = clients.flat_map(|client| {
             let client = ClientId(client as u8);
             moment.index.requests.newest_first(client, records.len())
         });
-        let mut served = Served {
-            not_done: 0,
-            longest_us: 0,
+        let mut stats = ServiceStats {
+            unacked_writes: 0,
+            longest_wait_us: 0,
         };
-        for facts in ops {
-            let Some(RequestEnd {
-                seq: ended,
-                outcome,
-                ..
-            }) = facts.end
-            else {
-                continue;
-            };
-            let is_done = matches!(outcome, Outcome::Written { .. });
-            served.not_done +=
-                usize::from(matches!(facts.action, Action::Write { .. }) && !is_done);
-            let waited_us = records[ended.index()].at.0 - records[facts.invoked.index()].at.0;
-            served.longest_us = served.longest_us.max(waited_us);
+        for request in requests {
+            let Some(end) = request.end else { continue };
+            let is_acked = matches!(end.outcome, Outcome::Written { .. });
+            stats.unacked_writes +=
+                usize::from(matches!(request.action, Action::Write { .. }) && !is_acked);
+            let waited_us = records[end.seq.index()].at.0 - records[request.invoked.index()].at.0;
+            stats.longest_wait_us = stats.longest_wait_us.max(waited_us);
         }
-        served
+        stats
     }
 }
 
-/// The names of promises. If there are many, it names only some.
-fn named(promises: &[Promise]) -> String {
-    let mut names: Vec<String> = promises
-        .iter()
-        .map(|promise| tr!("“{title}”", title = tr(promise.title())))
-        .collect();
-    if names.len() > NAMES_MAX {
-        let others = names.split_off(NAMES_MAX - 1).len();
+/// Lists the titles of promises. Of many, it lists only some and counts the rest.
+fn list_titles(promises: &[Promise]) -> String {
+    let mut names: Vec<String> = promises.iter().copied().map(quoted_title).collect();
+    if names.len() > LISTED_PROMISES_MAX {
+        let others = names.split_off(LISTED_PROMISES_MAX - 1).len();
         names.push(trn!(
             others,
             "{others} other promise",

@@ -1,4 +1,6 @@
-//! "Leader" and "Follower 2" for the copies that files, logs and addresses call L and F2.
+//! Names replicas by their roles: "Leader" and "Follower 2" for what files, logs and URLs call L and F2.
+//!
+//! Node 0 is the initial leader. The *stage* is the picture of the replicas and clients.
 
 use std::borrow::Cow;
 
@@ -10,29 +12,34 @@ use text::tr;
 
 use crate::index::NarrationIndex;
 
-/// What a copy is called by its role at the cursor.
+/// Returns a replica's name by its role at the cursor, such as "Old leader" after a failover.
 pub fn current_role_name(moment: &Moment<'_>, node: NodeId) -> String {
     let scenario = moment.run.scenario();
-    let [old, new] = failover_names();
-    let has_begun = moment.last_leader_log(PartitionId(0)).is_some();
+    let [old_leader, new_leader] = failover_names();
+    let has_had_leader = moment.last_leader_log(PartitionId(0)).is_some();
+    if scenario.is_chain() || !has_had_leader {
+        return role_name(scenario, node);
+    }
+    if let Some([long_name, _]) = partition_leader_names(moment, node) {
+        return long_name.to_owned();
+    }
     let has_deposed_leader =
         || (moment.structure.replicas()).any(|other| moment.role(other) == CopyRole::Deposed);
     let name = match (moment.role(node), node.0) {
-        _ if scenario.is_chain() || !has_begun => return role_name(scenario, node),
-        _ if let Some([name, _]) = partition_leader_names(moment, node) => name,
-        (CopyRole::Deposed, _) => old,
-        // After a second failover, the name goes to the copy that still believes that it leads.
+        (CopyRole::Deposed, _) => old_leader,
+        // After a second failover, "Old leader" is the replica that still believes that it leads.
         (CopyRole::Follower, 0) if has_deposed_leader() => {
             tr!(context: "the name of a copy", "Follower")
         }
-        (CopyRole::Follower, 0) => old,
+        (CopyRole::Follower, 0) => old_leader,
         (CopyRole::Follower, _) | (_, 0) => return role_name(scenario, node),
-        _ => new,
+        _ => new_leader,
     };
     name.to_owned()
 }
 
-/// In live traffic, the long and the short name of a copy that leads only one of the two partitions.
+/// The long and the short name of a replica that leads only one of the two partitions (questions and answers) of the
+/// playground's live traffic.
 pub fn partition_leader_names(moment: &Moment<'_>, node: NodeId) -> Option<[&'static str; 2]> {
     let CopyRole::PartitionLeader(partition) = moment.role(node) else {
         return None;
@@ -50,7 +57,7 @@ pub fn partition_leader_names(moment: &Moment<'_>, node: NodeId) -> Option<[&'st
     })
 }
 
-/// What a sentence on the stage calls a copy.
+/// Returns a replica's name in a sentence on the stage: its role, unless it has a name of its own or the run is a puzzle.
 pub fn stage_name(moment: &Moment<'_>, node: NodeId) -> String {
     let scenario = moment.run.scenario();
     if has_default_names(scenario) && !scenario.is_puzzle() {
@@ -60,7 +67,7 @@ pub fn stage_name(moment: &Moment<'_>, node: NodeId) -> String {
     }
 }
 
-/// The names of a run, with the copies called as on a stage that has room.
+/// Returns the run's names, with default replica names replaced by the current roles.
 pub fn stage_names<'a>(run: &'a dyn Run, index: &NarrationIndex) -> Cow<'a, Names> {
     let mut names = Cow::Borrowed(&run.scenario().names);
     let moment = Moment::new(run, index);
@@ -72,7 +79,7 @@ pub fn stage_names<'a>(run: &'a dyn Run, index: &NarrationIndex) -> Cow<'a, Name
     names
 }
 
-/// The role with which a copy begins.
+/// Returns a replica's name by its role at the start.
 pub fn role_name(scenario: &Scenario, NodeId(number): NodeId) -> String {
     match number {
         _ if scenario.is_chain() => {

@@ -1,4 +1,4 @@
-//! Why a read got an old value.
+//! Explains a stale read: why the replica that answered lacked the newest write, or did not show it.
 
 use replication::primitives::ids::{NodeId, Place, WriteId};
 use replication::promise::{Promise, Violation};
@@ -8,38 +8,43 @@ use replication::trace::{Action, Kind, MessageKind, Record, Seq};
 use run_index::stale_answers;
 use text::tr;
 
-/// Why a read got an old value, in words that fit what the copies show at the cursor. `None` if no read did.
+/// Returns one sentence that fits what the replicas hold at the cursor (the current playback time).
+/// `None` if the violation is not a stale read, or if the cause is not certain.
 pub fn why_old(run: &dyn Run, names: &Names, violation: &Violation) -> Option<String> {
     let answers: Vec<(Seq, NodeId)> = stale_answers(run, violation).collect();
-    let &(served, copy) = answers.first()?;
-    let missed = missed_write(run, violation, served)?;
-    let so_far = &run.records()[..run.happened()];
-    let stored = |copy: NodeId| {
-        let is_it = |record: &&Record| match record.kind {
-            Kind::Appended { node, write, .. } => (node, write) == (copy, Some(missed)),
-            Kind::Stored { node, write, .. } => (node, write) == (copy, missed),
+    let &(answered_at, replica) = answers.first()?;
+    let missed = missed_write(run, violation, answered_at)?;
+    let past = &run.records()[..run.happened()];
+    let stored_at = |replica: NodeId| {
+        let stores_missed = |record: &&Record| match record.kind {
+            Kind::Appended { node, write, .. } => (node, write) == (replica, Some(missed)),
+            Kind::Stored { node, write, .. } => (node, write) == (replica, missed),
             _ => false,
         };
-        so_far.iter().find(is_it).map(|record| record.seq)
+        past.iter().find(stores_missed).map(|record| record.seq)
     };
     if is_lost(run, missed) {
         return Some(tr!("The write was “done”, but then it was lost.").to_owned());
     }
-    if answers.iter().any(|(_, other)| *other != copy) {
-        let say = if answers.iter().any(|(_, copy)| stored(*copy).is_some()) {
+    let several_answered = answers.iter().any(|(_, other)| *other != replica);
+    if several_answered {
+        let text = if answers
+            .iter()
+            .any(|(_, replica)| stored_at(*replica).is_some())
+        {
             tr!("The copies answered before they got the write.")
         } else {
             tr!("No copy that answered had the write.")
         };
-        return Some(say.to_owned());
+        return Some(text.to_owned());
     }
-    let name = names.node(copy);
-    Some(match stored(copy) {
-        None if met_a_cut(so_far, missed, copy) => {
+    let name = names.node(replica);
+    Some(match stored_at(replica) {
+        None if was_lost_on_cut_link(past, missed, replica) => {
             tr!("The network was cut, so the write did not reach {name}.")
         }
         None => tr!("{name} did not have the write yet."),
-        Some(stored) if stored > served => tr!("{name} answered before it got the write."),
+        Some(stored) if stored > answered_at => tr!("{name} answered before it got the write."),
         Some(_) if run.scenario().structure.has_one_log() => {
             tr!("{name} had the write, but did not show it yet.")
         }
@@ -48,33 +53,36 @@ pub fn why_old(run: &dyn Run, names: &Names, violation: &Violation) -> Option<St
     })
 }
 
-/// Whether a coordinator has sent a write to a copy over a cut link. Unlike a leader, it does not send it again.
-fn met_a_cut(records: &[Record], write: WriteId, copy: NodeId) -> bool {
+/// Whether a coordinator has sent a write to a replica over a cut link. Unlike a leader, it does not send it again.
+fn was_lost_on_cut_link(records: &[Record], write: WriteId, replica: NodeId) -> bool {
     let cut = records
         .iter()
         .filter(|record| matches!(record.kind, Kind::Lost { cut: true }));
     cut.filter_map(|record| record.cause).any(|sent| {
         matches!(records[sent.index()].kind, Kind::Sent { message: MessageKind::Store, to, carries, .. }
-            if to == Place::Node(copy) && carries.write == Some(write))
+            if to == Place::Node(replica) && carries.write == Some(write))
     })
 }
 
 /// Whether a write was acknowledged, and was lost before the cursor.
 fn is_lost(run: &dyn Run, write: WriteId) -> bool {
     let losses = run.violations().iter();
-    let losses = losses
-        .filter(|it| it.promise == Promise::NoAckedWriteLost && it.at.index() < run.happened());
-    losses.flat_map(|it| &it.evidence).any(|seq| {
-        matches!(run.records()[seq.index()].kind, Kind::Acknowledged { write: it, .. } if it == write)
+    let losses = losses.filter(|violation| {
+        violation.promise == Promise::NoAckedWriteLost && violation.at.index() < run.happened()
+    });
+    losses.flat_map(|violation| &violation.evidence).any(|seq| {
+        matches!(run.records()[seq.index()].kind, Kind::Acknowledged { write: acked, .. } if acked == write)
     })
 }
 
-/// The newest write in the evidence that the answer with this record should have had.
-fn missed_write(run: &dyn Run, violation: &Violation, served: Seq) -> Option<WriteId> {
+/// The newest write in the violation's evidence that the answer in record `answered_at` should have had.
+fn missed_write(run: &dyn Run, violation: &Violation, answered_at: Seq) -> Option<WriteId> {
     let kind = |seq: &Seq| run.records()[seq.index()].kind;
     let Kind::Served {
-        key: read, held, ..
-    } = kind(&served)
+        key: read_key,
+        held,
+        ..
+    } = kind(&answered_at)
     else {
         return None;
     };
@@ -82,8 +90,8 @@ fn missed_write(run: &dyn Run, violation: &Violation, served: Seq) -> Option<Wri
         Kind::Invoked {
             action: Action::Write { write, key, .. },
             ..
-        } if key == read => Some(write),
-        Kind::Saw { key, held, .. } if key == read => held.write,
+        } if key == read_key => Some(write),
+        Kind::Saw { key, held, .. } if key == read_key => held.write,
         _ => None,
     });
     writes.filter(|write| Some(*write) != held.write).max()

@@ -1,4 +1,6 @@
-//! What is going on at the cursor, in one or two sentences: the most urgent thing first.
+//! Describes the state of the replicas at the cursor (the current playback time), for a caption without a story line.
+//!
+//! The most urgent fact comes first. In the sentences, "done" means acknowledged, and a "copy" is a replica.
 
 use replication::primitives::ids::{Held, KeyId, NodeId, Place, Places, WriteId};
 use replication::run::{NodeView, Role};
@@ -9,57 +11,52 @@ use text::language::sentences;
 use text::{tr, trn};
 
 use crate::activity;
-use crate::phrases::places::{ahead, cut_off, cuts, places};
-use crate::phrases::{added, full_stop};
+use crate::phrases::events::describe_unflushed_loss;
+use crate::phrases::places::{ahead, cuts, describe_cut, places};
+use crate::phrases::{full_stop, with_leading_space};
 use crate::quantity::{duration, listed, timestamp};
 use crate::wording::Wording;
 
-/// How long a recent event still counts as what is going on, in microseconds.
-const NEWS_US: u64 = 1_500_000;
+/// How long an event counts as recent.
+const RECENT_US: u64 = 1_500_000;
 
-/// What is going on, in one or a few sentences: the most urgent thing first.
-pub(crate) fn state_words(moment: &Moment<'_>) -> String {
+/// Returns one or a few sentences.
+pub(crate) fn describe_state(moment: &Moment<'_>) -> String {
     let urgent = [
-        leadership_words,
-        news_words,
-        cut_words,
-        sibling_words,
-        parted_words,
-        diverged_words,
+        describe_leadership,
+        describe_recent_event,
+        describe_network_cut,
+        describe_siblings,
+        describe_disagreeing_leaders,
+        describe_diverged_statement,
     ];
-    if let Some(words) = urgent.iter().find_map(|words| words(moment)) {
-        return words;
+    if let Some(text) = urgent.iter().find_map(|describe| describe(moment)) {
+        return text;
     }
-    let trouble = trouble_words(moment).unwrap_or_default();
-    if let Some((waits, acks)) = activity::wait(moment) {
-        let value = acks
-            .write
-            .map(|write| moment.write_in_sentence(write))
-            .unwrap_or_default();
-        let need = acks.need;
+    let minor_fault = describe_minor_fault(moment).unwrap_or_default();
+    if let Some((wait, acks)) = activity::describe_ack_wait(moment) {
+        let value = acks.write.map(|write| moment.write_in_sentence(write));
+        let (value, need) = (value.unwrap_or_default(), acks.need);
         let rule = trn!(
             need,
             "The write of {value} needs {need} copy.",
             "The write of {value} needs {need} copies."
         );
-        return sentences(&[waits, rule, trouble]);
+        return sentences(&[wait, rule, minor_fault]);
     }
-    let has_begun = moment
-        .clients()
-        .iter()
-        .any(|client| moment.last_op(client.id).is_some());
-    let ordinary = match moment.index.acks.newest_of_any_key(moment.happened) {
-        _ if let Some(operation) = activity::single_operation(moment) => operation,
-        Some(acked) => progress_words(moment, acked),
+    let has_begun = (moment.clients().iter()).any(|client| moment.last_op(client.id).is_some());
+    let progress = match moment.index.acks.newest_of_any_key(moment.happened) {
+        _ if let Some(operation) = activity::describe_single_operation(moment) => operation,
+        Some(acked) => describe_replication_progress(moment, acked),
         None if has_begun => tr!("No write is “done” yet.").to_owned(),
         None => tr!("Nothing has been written yet.").to_owned(),
     };
-    sentences(&[trouble, ordinary])
+    sentences(&[minor_fault, progress])
 }
 
-/// What has just happened and can't be seen for long.
-fn news_words(moment: &Moment<'_>) -> Option<String> {
-    let is_news = |kind: &Kind| {
+/// Describes an event that has just happened and leaves no lasting mark in the picture.
+fn describe_recent_event(moment: &Moment<'_>) -> Option<String> {
+    let is_transient = |kind: &Kind| {
         matches!(
             kind,
             Kind::Conflict { .. }
@@ -71,61 +68,33 @@ fn news_words(moment: &Moment<'_>) -> Option<String> {
                 | Kind::Delayed { .. }
         )
     };
-    let record = moment.last_state_change(is_news)?;
-    if moment.now_us > record.at.0 + NEWS_US {
+    let record = moment.last_state_change(is_transient)?;
+    if moment.now_us > record.at.0 + RECENT_US {
         return None;
     }
-    let node = |node: NodeId| moment.names.node(node);
+    let name = |node: NodeId| moment.names.node(node);
     match record.kind {
         Kind::Conflict {
-            node: at,
+            node,
             there,
             came,
             kept,
             ..
-        } => {
-            let (won, lost) = match kept {
-                Kept::There | Kept::Refused => (there, came),
-                Kept::Came => (came, there),
-                // Values that exist side by side can be seen on the stage.
-                Kept::Both => return None,
-                Kept::Merged => {
-                    return Some(tr!(
-                        "{replica} has merged {one} and {other}. Neither writer had seen the other’s write, and both count.",
-                        replica = node(at),
-                        one = moment.write_in_sentence(there),
-                        other = moment.write_in_sentence(came),
-                    ));
-                }
-            };
-            let fate = match kept {
-                Kept::Refused => tr!("The other write is refused.").to_owned(),
-                _ => tr!(
-                    "The other write is dropped{although}.",
-                    although = told_done(moment, lost)
-                ),
-            };
-            let (won, lost) = (
-                moment.write_in_sentence(won),
-                moment.write_in_sentence(lost),
-            );
-            Some(sentences(&[
-                tr!("A conflict: {won} wins over {lost}."),
-                fate,
-            ]))
-        }
+        } => describe_conflict(moment, name(node), there, came, kept),
+        // With a cause, this is a crash that lost unflushed data. Without one, it is a restored backup.
         Kind::Restored { node, as_of } if record.cause.is_some() => {
-            Some(crate::phrases::events::unflushed(moment, node, as_of))
+            Some(describe_unflushed_loss(moment, node, as_of))
         }
-        Kind::Restored { node: at, as_of } => Some(tr!(
+        Kind::Restored { node, as_of } => Some(tr!(
             "{who}’s disk has been replaced by a copy as of {time}: what came after that is gone there.",
-            who = node(at),
+            who = name(node),
             time = timestamp(as_of.0)
         )),
-        Kind::NothingToRestore { node: at } => Some(tr!(
+        Kind::NothingToRestore { node } => Some(tr!(
             "There is no backup to restore {who} from.",
-            who = node(at)
+            who = name(node)
         )),
+        // An end counts as a state change only if its outcome is unknown, or if the position is lost.
         Kind::Ended { op, outcome } => {
             let name = moment.names.client(op.client);
             if outcome == Outcome::Unknown {
@@ -138,29 +107,61 @@ fn news_words(moment: &Moment<'_>) -> Option<String> {
                 "{name} is told that the position is lost: no replica still has what {name} saw."
             ))
         }
-        Kind::Dropped | Kind::Delayed { .. } => disturbed_words(moment, record),
-        Kind::Installed { node: at, .. } => Some(tr!(
+        Kind::Dropped | Kind::Delayed { .. } => describe_message_fault(moment, record),
+        Kind::Installed { node, .. } => Some(tr!(
             "{who} has installed a snapshot, since the log no longer reaches back to where it was.",
-            who = node(at)
+            who = name(node)
         )),
         _ => None,
     }
 }
 
-/// That somebody has dropped a message, or held it up.
-pub(super) fn disturbed_words(moment: &Moment<'_>, record: &Record) -> Option<String> {
-    let (_, message) = moment.message(record.cause?)?;
-    let (from, to) = (
-        moment.place_name(message.from),
-        moment.place_name(message.to),
+/// `stored` is the write that `replica` had, and `incoming` the one that has arrived.
+fn describe_conflict(
+    moment: &Moment<'_>,
+    replica: &str,
+    stored: WriteId,
+    incoming: WriteId,
+    kept: Kept,
+) -> Option<String> {
+    let (won, lost) = match kept {
+        Kept::There | Kept::Refused => (stored, incoming),
+        Kept::Came => (incoming, stored),
+        // Values that exist side by side can be seen on the stage.
+        Kept::Both => return None,
+        Kept::Merged => {
+            return Some(tr!(
+                "{replica} has merged {one} and {other}. Neither writer had seen the other’s write, and both count.",
+                one = moment.write_in_sentence(stored),
+                other = moment.write_in_sentence(incoming),
+            ));
+        }
+    };
+    let resolution = match kept {
+        Kept::Refused => tr!("The other write is refused.").to_owned(),
+        _ => tr!(
+            "The other write is dropped{although}.",
+            although = although_acked_clause(moment, lost)
+        ),
+    };
+    let (won, lost) = (
+        moment.write_in_sentence(won),
+        moment.write_in_sentence(lost),
     );
+    Some(sentences(&[
+        tr!("A conflict: {won} wins over {lost}."),
+        resolution,
+    ]))
+}
+
+/// Says that the script or the visitor has dropped or delayed a message.
+pub(crate) fn describe_message_fault(moment: &Moment<'_>, record: &Record) -> Option<String> {
+    let (_, message) = moment.message(record.cause?)?;
+    let [from, to] = [message.from, message.to].map(|place| moment.place_name(place));
+    let is_sender_down =
+        (moment.nodes().iter()).any(|node| !node.up && message.from == Place::Node(node.id));
     Some(match record.kind {
-        Kind::Dropped
-            if moment
-                .nodes()
-                .iter()
-                .any(|it| !it.up && message.from == Place::Node(it.id)) =>
-        {
+        Kind::Dropped if is_sender_down => {
             tr!("{from} has crashed, and its last messages are lost.")
         }
         Kind::Dropped => tr!("A message from {from} to {to} was dropped."),
@@ -169,37 +170,33 @@ pub(super) fn disturbed_words(moment: &Moment<'_>, record: &Record) -> Option<St
 }
 
 /// ", although Alice heard “done”", if a client heard it.
-fn told_done(moment: &Moment<'_>, write: WriteId) -> String {
-    let told = moment.index.writes.get(write).and_then(|facts| {
-        matches!(moment.end_of(facts.op)?.outcome, Outcome::Written { .. })
-            .then_some(facts.op.client)
-    });
-    match told {
-        Some(client) => tr!(
-            ", although {who} heard “done”",
-            who = moment.names.client(client)
-        ),
-        None => String::new(),
+fn although_acked_clause(moment: &Moment<'_>, write: WriteId) -> String {
+    if let Some(entry) = moment.index.writes.get(write)
+        && let Some(end) = moment.end_of(entry.op)
+        && matches!(end.outcome, Outcome::Written { .. })
+    {
+        let who = moment.names.client(entry.op.client);
+        return tr!(", although {who} heard “done”");
     }
+    String::new()
 }
 
-/// Who is cut off from whom.
-pub(super) fn cut_words(moment: &Moment<'_>) -> Option<String> {
-    let (from, to, both) = cuts(&moment.run.links()).first().copied()?;
-    if !both {
+fn describe_network_cut(moment: &Moment<'_>) -> Option<String> {
+    let (from, to, both_ways) = cuts(&moment.run.links()).first().copied()?;
+    if !both_ways {
         let (one, other) = (places(moment, from, to), places(moment, to, from));
         return Some(tr!(
             "Messages from {one} to {other} are lost; the other way they arrive."
         ));
     }
-    let leads = |side: Places| {
+    let has_leader = |side: Places| {
         let mut nodes = moment
             .replicas()
             .filter(|node| side.contains(Place::Node(node.id)));
         nodes.any(|node| node.up && !node.paused && moment.is_leader(node.id))
     };
-    let mut clause = cut_off(moment, from, to);
-    if !moment.has_logs() && leads(from) && leads(to) {
+    let mut clause = describe_cut(moment, from, to);
+    if !moment.has_logs() && has_leader(from) && has_leader(to) {
         let more =
             tr!(context: "each side of a cut", "; each goes on saying “done” for what reaches it");
         clause = tr!("{clause}{more}");
@@ -207,34 +204,35 @@ pub(super) fn cut_words(moment: &Moment<'_>) -> Option<String> {
     Some(full_stop(&clause))
 }
 
-/// Several values that exist side by side.
-fn sibling_words(moment: &Moment<'_>) -> Option<String> {
-    let most = moment.replicas().max_by_key(|node| node.siblings.len())?;
-    let (key, _) = most.siblings.first()?;
-    let all: Vec<Held> = Moment::values_with_siblings(&most.held, &most.siblings, *key).collect();
-    let words: Vec<String> = all
+/// Lists the concurrent versions of a key, at the replica that has most of them.
+fn describe_siblings(moment: &Moment<'_>) -> Option<String> {
+    let replica = moment.replicas().max_by_key(|node| node.siblings.len())?;
+    let (key, _) = replica.siblings.first()?;
+    let versions: Vec<Held> =
+        Moment::values_with_siblings(&replica.held, &replica.siblings, *key).collect();
+    let labels: Vec<String> = versions
         .iter()
         .map(|held| moment.value_in_sentence(*key, held.value))
         .collect();
-    let many = [
+    let numerals = [
         tr!(context: "before “versions”", "Two"),
         tr!(context: "before “versions”", "Three"),
         tr!(context: "before “versions”", "Four"),
         tr!(context: "before “versions”", "Five"),
     ];
-    let count = many
-        .get(all.len().saturating_sub(2))
+    let count = numerals
+        .get(versions.len().saturating_sub(2))
         .copied()
         .unwrap_or(tr!(context: "before “versions”", "Many"));
     Some(tr!(
         "{count} versions of {key} stand side by side: {values}.",
         key = moment.names.key(*key),
-        values = listed(&words)
+        values = listed(&labels)
     ))
 }
 
-/// Leaders that show different values of a key, although clients heard “done” for each of them.
-fn parted_words(moment: &Moment<'_>) -> Option<String> {
+/// With many leaders: says that they show different written values for a key.
+fn describe_disagreeing_leaders(moment: &Moment<'_>) -> Option<String> {
     if !moment.is_multi_leader() {
         return None;
     }
@@ -249,22 +247,22 @@ fn parted_words(moment: &Moment<'_>) -> Option<String> {
                 .copied()
                 .unwrap_or_default()
         };
-        let mut shown: Vec<(Held, Vec<&str>)> = Vec::new();
+        let mut leaders_by_value: Vec<(Held, Vec<&str>)> = Vec::new();
         for leader in &leaders {
-            let (own, name) = (held(leader), moment.names.node(leader.id));
-            match shown.iter_mut().find(|(known, _)| known.value == own.value) {
+            let (current, name) = (held(leader), moment.names.node(leader.id));
+            match leaders_by_value.iter_mut().find(|(known, _)| known.value == current.value) {
                 Some((_, names)) => names.push(name),
-                None => shown.push((own, vec![name])),
+                None => leaders_by_value.push((current, vec![name])),
             }
         }
-        let written = shown
+        let written_values = leaders_by_value
             .iter()
             .filter(|(held, _)| held.write.is_some())
             .count();
-        if written < 2 {
+        if written_values < 2 {
             return None;
         }
-        let parts: Vec<String> = shown
+        let parts: Vec<String> = leaders_by_value
             .iter()
             .map(|(held, names)| tr!(context: "a value in some regions", "{value} in {regions}", value = moment.value_in_sentence(key, held.value), regions = listed(names)))
             .collect();
@@ -276,8 +274,8 @@ fn parted_words(moment: &Moment<'_>) -> Option<String> {
     })
 }
 
-/// A problem that is not urgent enough to be the only sentence.
-fn trouble_words(moment: &Moment<'_>) -> Option<String> {
+/// Describes a fault that is not urgent enough to be the only sentence.
+fn describe_minor_fault(moment: &Moment<'_>) -> Option<String> {
     let name = |node: &NodeView| moment.names.node(node.id);
     if let Some(node) = moment.nodes().iter().find(|node| node.up && node.paused) {
         return Some(tr!("{who} is paused: new messages wait.", who = name(node)));
@@ -320,17 +318,17 @@ fn trouble_words(moment: &Moment<'_>) -> Option<String> {
     }
     let links = moment.run.links();
     if let Some(link) = links.iter().find(|link| link.slow_us > 0) {
-        let both = links
+        let both_ways = links
             .iter()
             .any(|other| (other.from, other.to) == (link.to, link.from));
         let (from, to) = (moment.place_name(link.from), moment.place_name(link.to));
         let slow = duration(link.slow_us);
-        let and_elsewhere = if links.len() > 1 + usize::from(both) {
-            added(tr!(context: "on other links too", "and elsewhere"))
+        let and_elsewhere = if links.len() > 1 + usize::from(both_ways) {
+            with_leading_space(tr!(context: "on other links too", "and elsewhere"))
         } else {
             String::new()
         };
-        return Some(if both {
+        return Some(if both_ways {
             tr!("Messages between {from} and {to}{and_elsewhere} take {slow} longer.")
         } else {
             tr!("Messages from {from} to {to}{and_elsewhere} take {slow} longer.")
@@ -344,22 +342,22 @@ fn trouble_words(moment: &Moment<'_>) -> Option<String> {
     None
 }
 
-/// Replicas that have different values for one write, because each evaluated the statement for itself.
-fn diverged_words(moment: &Moment<'_>) -> Option<String> {
+/// Says that replicas have different values for one write, because each has evaluated the statement for itself.
+fn describe_diverged_statement(moment: &Moment<'_>) -> Option<String> {
     if !moment.has_logs() {
         return None;
     }
     (0..moment.structure.keys).map(KeyId).find_map(|key| {
         let held = |node: &NodeView| node.held.get(usize::from(key.0)).copied();
         let leader = moment.replicas().find(|node| moment.is_leader(node.id))?;
-        let own = held(leader).filter(|held| held.write.is_some())?;
+        let at_leader = held(leader).filter(|held| held.write.is_some())?;
         let other = moment.replicas().find(|node| {
-            held(node).is_some_and(|held| held.write == own.write && held.value != own.value)
+            held(node).is_some_and(|held| held.write == at_leader.write && held.value != at_leader.value)
         })?;
         Some(tr!(
             "{write} has become {value} at {replica} and {other_value} at {other_replica}: the replicas no longer agree on {key}, and nothing tells them.",
-            write = moment.request_label(own.write?),
-            value = moment.value_in_sentence(key, own.value),
+            write = moment.request_label(at_leader.write?),
+            value = moment.value_in_sentence(key, at_leader.value),
             replica = moment.names.node(leader.id),
             other_value = moment.value_in_sentence(key, held(other)?.value),
             other_replica = moment.names.node(other.id),
@@ -368,89 +366,85 @@ fn diverged_words(moment: &Moment<'_>) -> Option<String> {
     })
 }
 
-pub(super) fn leadership_words(moment: &Moment<'_>) -> Option<String> {
+/// With one leader: describes a split brain, a leader that does not serve, or a missing leader.
+fn describe_leadership(moment: &Moment<'_>) -> Option<String> {
     if !moment.has_logs() || moment.is_multi_leader() {
         return None;
     }
     if let Some(deposed) = moment.replicas().find(|node| moment.is_deposed(node)) {
         let log = deposed.logs.iter().find(|log| log.role == Role::Leader)?;
-        let (leader, leading) = moment.leader(log.partition)?;
-        if !log.serving {
-            return Some(tr!(
-                "{who} leads, in epoch {epoch}. {old_leader} does not know it yet; its lease is over, and it answers nobody.",
-                who = moment.names.node(leader),
-                epoch = leading.epoch,
-                old_leader = moment.names.node(deposed.id)
-            ));
-        }
-        return Some(tr!(
-            "{who} leads, in epoch {epoch}. {old_leader} does not know it yet, and believes that it still leads in epoch {old_epoch}.",
-            who = moment.names.node(leader),
-            epoch = leading.epoch,
-            old_leader = moment.names.node(deposed.id),
-            old_epoch = log.epoch
-        ));
-    }
-    let silent = moment
-        .replicas()
-        .find_map(|node| Some((node, lease_over(moment, node)?)));
-    if let Some((node, over)) = silent {
-        let name = moment.names.node(node.id);
-        return Some(match over {
-            true => {
-                tr!("{name} can’t reach a majority; its lease is over, and it answers nobody.")
-            }
-            false if moment.run.settings().fencing.is_none() => {
-                tr!("{name} leads, and applies its backlog before it says “done”.")
-            }
-            false => tr!(
-                "{name} leads, and waits until all older leases are over before it says “done” or serves."
-            ),
+        let (leader, leader_log) = moment.leader(log.partition)?;
+        let (who, epoch) = (moment.names.node(leader), leader_log.epoch);
+        let (old_leader, old_epoch) = (moment.names.node(deposed.id), log.epoch);
+        return Some(if log.serving {
+            tr!(
+                "{who} leads, in epoch {epoch}. {old_leader} does not know it yet, and believes that it still leads in epoch {old_epoch}."
+            )
+        } else {
+            tr!(
+                "{who} leads, in epoch {epoch}. {old_leader} does not know it yet; its lease is over, and it answers nobody."
+            )
         });
     }
+    let not_serving = moment
+        .replicas()
+        .find_map(|node| Some((node, lease_over(moment, node)?)));
+    if let Some((node, is_lease_over)) = not_serving {
+        let name = moment.names.node(node.id);
+        return Some(if is_lease_over {
+            tr!("{name} can’t reach a majority; its lease is over, and it answers nobody.")
+        } else if moment.run.settings().fencing.is_none() {
+            tr!("{name} leads, and applies its backlog before it says “done”.")
+        } else {
+            tr!(
+                "{name} leads, and waits until all older leases are over before it says “done” or serves."
+            )
+        });
+    }
+    describe_failover(moment)
+}
+
+/// Says since when a partition has had no leader, and how far the failover has got. `None` if each has a leader.
+fn describe_failover(moment: &Moment<'_>) -> Option<String> {
     let leaderless = moment
         .partitions()
         .find(|partition| moment.leader(*partition).is_none())?;
-    let last = moment.last_leader_log(leaderless)?;
-    let name = moment.names.node(last.node);
-    let asks = moment
+    let last_leader = moment.last_leader_log(leaderless)?;
+    let name = moment.names.node(last_leader.node);
+    let candidate = moment
         .replicas()
         .find(|node| node.up && node.role == Role::Candidate);
-    let has_noticed =
-        |node: &NodeView| node.up && !node.paused && notices_crash(moment, last.node, node.id);
+    let has_noticed = |node: &NodeView| {
+        node.up && !node.paused && notices_crash(moment, last_leader.node, node.id)
+    };
     let up = moment.replicas().filter(|node| node.up).count();
     let can_elect = 2 * up > usize::from(moment.structure.nodes);
-    let next = match asks {
-        _ if moment.structure.promotion == Promotion::Majority && !can_elect => {
-            tr!("An election needs a majority, and too few copies are up.").to_owned()
-        }
-        Some(node) => {
-            let epoch = node.logs.first().map_or(0, |log| log.epoch);
-            tr!(
-                "{who} asks the others for epoch {epoch}.",
-                who = moment.names.node(node.id)
-            )
-        }
-        None => match moment.managers().next() {
-            _ if let Some(manager) = moment.managers().find(|it| has_noticed(it)) => {
-                tr!(
-                    "The {manager} has noticed the crash.",
-                    manager = moment.names.node(manager.id)
-                )
-            }
-            None if moment.replicas().any(has_noticed) => {
-                tr!("The followers have noticed the crash.").to_owned()
-            }
-            Some(manager) => tr!(
-                "The {manager} has not noticed yet, or is asking the other replicas which writes they have.",
-                manager = moment.names.node(manager.id)
-            ),
-            None => tr!("The followers have not noticed yet, or will soon elect a new leader.")
-                .to_owned(),
-        },
+    let noticing_manager = moment.managers().find(|manager| has_noticed(manager));
+    let next_step = if moment.structure.promotion == Promotion::Majority && !can_elect {
+        tr!("An election needs a majority, and too few copies are up.").to_owned()
+    } else if let Some(node) = candidate {
+        let epoch = node.logs.first().map_or(0, |log| log.epoch);
+        tr!(
+            "{who} asks the others for epoch {epoch}.",
+            who = moment.names.node(node.id)
+        )
+    } else if let Some(manager) = noticing_manager {
+        tr!(
+            "The {manager} has noticed the crash.",
+            manager = moment.names.node(manager.id)
+        )
+    } else if let Some(manager) = moment.managers().next() {
+        tr!(
+            "The {manager} has not noticed yet, or is asking the other replicas which writes they have.",
+            manager = moment.names.node(manager.id)
+        )
+    } else if moment.replicas().any(has_noticed) {
+        tr!("The followers have noticed the crash.").to_owned()
+    } else {
+        tr!("The followers have not noticed yet, or will soon elect a new leader.").to_owned()
     };
-    let since = match moment.down_since_us(last.node) {
-        Some(since) if !moment.nodes()[usize::from(last.node.0)].up => {
+    let outage = match moment.down_since_us(last_leader.node) {
+        Some(since) if !moment.nodes()[usize::from(last_leader.node.0)].up => {
             match moment.now_us - since {
                 0..1_000 => tr!("Nobody leads: {name} has just gone down."),
                 down_us => tr!(
@@ -461,34 +455,33 @@ pub(super) fn leadership_words(moment: &Moment<'_>) -> Option<String> {
         }
         _ => tr!("Nobody leads.").to_owned(),
     };
-    Some(sentences(&[since, next]))
+    Some(sentences(&[outage, next_step]))
 }
 
 /// Whether a node is a proxy that the stage leaves out. A caption does not name it then.
-fn is_unseen(moment: &Moment<'_>, node: NodeId) -> bool {
+fn is_hidden_proxy(moment: &Moment<'_>, node: NodeId) -> bool {
     moment.structure.proxy() == Some(node) && !draws_proxy(moment.run.scenario())
 }
 
-/// How many replicas have the last acknowledged write.
-fn progress_words(moment: &Moment<'_>, acked: &Acked) -> String {
-    let by = match moment.is_leader(acked.by) {
-        true if moment.is_multi_leader() => {
-            tr!(
-                "The leader of {region}",
-                region = moment.names.node(acked.by)
-            )
-        }
-        true => tr!("The leader").to_owned(),
-        false => as_subject(moment.names.node(acked.by)),
+/// Says who has acknowledged a write, and which replicas have it.
+fn describe_replication_progress(moment: &Moment<'_>, acked: &Acked) -> String {
+    let acker = moment.names.node(acked.by);
+    let who = if !moment.is_leader(acked.by) {
+        as_subject(acker)
+    } else if moment.is_multi_leader() {
+        tr!("The leader of {region}", region = acker)
+    } else {
+        tr!("The leader").to_owned()
     };
     let value = moment.write_in_sentence(acked.write);
-    let said = if moment.run.scenario().clients_coordinate() || is_unseen(moment, acked.by) {
-        tr!("The write of {value} is “done”.")
-    } else {
-        tr!("{who} said “done” for {value}.", who = by)
-    };
-    let Some(key) = moment.index.writes.get(acked.write).map(|facts| facts.key) else {
-        return said;
+    let ack_sentence =
+        if moment.run.scenario().clients_coordinate() || is_hidden_proxy(moment, acked.by) {
+            tr!("The write of {value} is “done”.")
+        } else {
+            tr!("{who} said “done” for {value}.")
+        };
+    let Some(key) = moment.index.writes.get(acked.write).map(|entry| entry.key) else {
+        return ack_sentence;
     };
     let copies = moment.replicas_of(key);
     let holders = moment.holders(acked);
@@ -509,12 +502,12 @@ fn progress_words(moment: &Moment<'_>, acked: &Acked) -> String {
         .filter(|node| copies.contains(&node.id) && !node.up)
         .map(|node| moment.names.node(node.id))
         .collect();
-    let shows_later = |node: &NodeView| {
-        let mut kept = moment.stored_values(node, key);
+    let has_later_write = |node: &NodeView| {
+        let mut stored = moment.stored_values(node, key);
         moment.covers(node, key, Some(acked.version))
-            && kept.all(|held| held.write != Some(acked.write))
+            && stored.all(|held| held.write != Some(acked.write))
     };
-    let rest = match (holders.len(), lacking.len()) {
+    let spread_sentence = match (holders.len(), lacking.len()) {
         _ if let Some(surfaced) = moment.surfaced(key, acked) => {
             // A number at the start would run into that of the write before it.
             let some_copies = match surfaced.on {
@@ -529,7 +522,7 @@ fn progress_words(moment: &Moment<'_>, acked: &Acked) -> String {
             let value = moment.write_in_sentence(surfaced.write);
             tr!("The later write of {value} is on {some_copies}, but it was never acknowledged.")
         }
-        (_, 0) if moment.replicas().any(shows_later) => {
+        (_, 0) if moment.replicas().any(has_later_write) => {
             tr!("All copies have it, or what came after it.").to_owned()
         }
         (_, 0) if down.len() == copies.len() => {
@@ -569,10 +562,10 @@ fn progress_words(moment: &Moment<'_>, acked: &Acked) -> String {
             who = listed(&lacking)
         ),
     };
-    sentences(&[said, rest])
+    sentences(&[ack_sentence, spread_sentence])
 }
 
-/// A name at the beginning of a sentence. One in small letters is a role: "The proxy".
+/// A name at the beginning of a sentence. A lowercase name is a role, and gets an article: "The proxy".
 fn as_subject(name: &str) -> String {
     if name.starts_with(char::is_lowercase) {
         tr!(context: "before a role such as manager or proxy", "The {role}", role = name)

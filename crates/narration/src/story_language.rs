@@ -1,15 +1,15 @@
-//! The language of a story, and which of its words a catalogue can translate.
+//! Connects a story (a hand-written scenario) to the translation system: its language, and its translatable names.
 
 use replication::scenario::Scenario;
 
-/// Says which story is open, so that its words are translated if it is one that the catalogue has.
+/// Makes this the open story, so that its texts and names are translated if the catalogue has it.
 pub fn open(scenario: &Scenario) {
-    // After a fix, the title also has the name of that.
+    // Applying a fix appends " · " and the name of the fix to the title.
     let title = scenario.title.split(" · ").next().unwrap_or_default();
     text::language::open_story(title, &mut names_of(scenario));
 }
 
-/// The names and values of a story, as they are written.
+/// Returns the story's names and text values, untranslated.
 pub fn names_of(scenario: &Scenario) -> impl Iterator<Item = &str> {
     let names = &scenario.names;
     let all = [
@@ -24,7 +24,7 @@ pub fn names_of(scenario: &Scenario) -> impl Iterator<Item = &str> {
     all.into_iter().flatten().chain(paths).map(String::as_str)
 }
 
-/// The tag of the language in which a story says that it is written.
+/// Returns the language tag that the story declares, if any.
 pub fn of_story(scenario: &Scenario) -> Option<&str> {
     scenario.document["language"].as_str()
 }

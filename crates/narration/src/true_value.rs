@@ -1,4 +1,5 @@
-//! The true value of a key: what a client was promised or has been shown, and how many replicas have it.
+//! Says which value each key should hold at the cursor, and how many replicas have it:
+//! "The value of balance should be 40: #2, “done”, on 2 of 3 copies." ("Done" means acknowledged, and "#2" is a write.)
 
 use replication::primitives::ids::{ClientId, KeyId, Value, WriteId};
 use replication::run::Run;
@@ -10,19 +11,36 @@ use crate::index::NarrationIndex;
 use crate::quantity::listed;
 use crate::wording::Wording;
 
-/// The true value of a key.
-pub(crate) struct Truth {
-    /// The writes that count. With version vectors, there may be several.
-    pub writes: Vec<WriteId>,
-    /// What the key should hold, if all acknowledged writes merge.
-    pub merged: Option<Value>,
-    /// Which write it is, how it came about, and how many replicas have it.
-    pub note: String,
+/// Returns a sentence for each key that has an acknowledged write.
+pub fn true_values(run: &dyn Run, index: &NarrationIndex) -> Vec<String> {
+    let moment = Moment::new(run, index);
+    let describe = |key: KeyId| {
+        let expected = expected_value(&moment, key)?;
+        Some(tr!(
+            "The value of {name} should be {value}: {note}.",
+            name = moment.names.key(key),
+            value = expected.text(&moment),
+            note = expected.note
+        ))
+    };
+    (0..moment.structure.keys)
+        .map(KeyId)
+        .filter_map(describe)
+        .collect()
 }
 
-impl Truth {
-    /// The value in words.
-    pub fn value(&self, moment: &Moment<'_>) -> String {
+/// The value that a key should hold.
+struct ExpectedValue {
+    /// The writes that determine the value. With version vectors, there may be several.
+    writes: Vec<WriteId>,
+    /// The result of merging all acknowledged writes, if they merge.
+    merged: Option<Value>,
+    /// Which write it is, how it came about, and how many replicas have it.
+    note: String,
+}
+
+impl ExpectedValue {
+    fn text(&self, moment: &Moment<'_>) -> String {
         if let Some(merged) = self.merged {
             return moment.value_text(merged);
         }
@@ -31,59 +49,68 @@ impl Truth {
                 .value_text_after(*write)
                 .unwrap_or_else(|| "?".to_owned())
         };
-        let values: Vec<String> = self.writes.iter().map(value).collect();
-        listed(&values)
+        listed(&Vec::from_iter(self.writes.iter().map(value)))
     }
 }
 
-/// The last acknowledged write to a key. If a client has been shown a later write without an answer, that one counts:
+/// The last acknowledged write to a key. If a client has read a later, unacknowledged write, that one counts:
 /// from then on, nobody may be shown anything older. `None` if nothing has been acknowledged.
-pub(crate) fn truth(moment: &Moment<'_>, key: KeyId) -> Option<Truth> {
-    let front = moment.ack_frontier(key)?;
-    let of = moment.replicas_of(key).len();
-    let copies = trn!(of, "{of} copy", "{of} copies");
-    let writes: Vec<WriteId> = front.acked.iter().map(|acked| acked.write).collect();
-    if front.merged.is_some() {
-        // How many replicas show everything that was acknowledged.
-        let whole = moment
+fn expected_value(moment: &Moment<'_>, key: KeyId) -> Option<ExpectedValue> {
+    let frontier = moment.ack_frontier(key)?;
+    let replica_count = moment.replicas_of(key).len();
+    let copies = trn!(
+        replica_count,
+        "{of} copy",
+        "{of} copies",
+        of = replica_count
+    );
+    let writes: Vec<WriteId> = frontier.acked.iter().map(|acked| acked.write).collect();
+    if frontier.merged.is_some() {
+        let up_to_date = moment
             .replicas()
             .filter(|node| !moment.is_stale(key, &node.held, &node.siblings));
         let note = tr!(
             "all that is “done”, on {have} of {copies}",
-            have = whole.count()
+            have = up_to_date.count()
         );
-        return Some(Truth {
+        return Some(ExpectedValue {
             writes,
-            merged: front.merged,
+            merged: frontier.merged,
             note,
         });
     }
-    if let [acked] = &front.acked[..]
+    if let [acked] = &frontier.acked[..]
         && let Some(surfaced) = moment.surfaced(key, acked)
         && surfaced.seen
     {
         let (number, on) = (moment.write_number(surfaced.write), surfaced.on);
-        return Some(Truth {
+        return Some(ExpectedValue {
             writes: vec![surfaced.write],
             merged: None,
             note: tr!("{number}, never “done”, but seen, on {on} of {copies}"),
         });
     }
-    Some(Truth {
-        note: note(moment, key, &front.acked, &copies),
+    Some(ExpectedValue {
+        note: describe_acked_writes(moment, key, &frontier.acked, &copies),
         writes,
         merged: None,
     })
 }
 
-fn note(moment: &Moment<'_>, key: KeyId, front: &[Acked], copies: &str) -> String {
-    let numbers: Vec<String> = front
+/// `frontier` has the acknowledged writes that no other one supersedes. `copies` is the number of replicas as text: "3 copies".
+fn describe_acked_writes(
+    moment: &Moment<'_>,
+    key: KeyId,
+    frontier: &[Acked],
+    copies: &str,
+) -> String {
+    let numbers: Vec<String> = frontier
         .iter()
         .map(|acked| moment.write_number(acked.write))
         .collect();
     let number = listed(&numbers);
-    let have = |acked: &Acked| moment.holders(acked).len();
-    let have = front.iter().map(have).min().unwrap_or(0);
+    let holder_count = |acked: &Acked| moment.holders(acked).len();
+    let have = frontier.iter().map(holder_count).min().unwrap_or(0);
     if have == 0 {
         return trn!(
             numbers.len(),
@@ -91,7 +118,7 @@ fn note(moment: &Moment<'_>, key: KeyId, front: &[Acked], copies: &str) -> Strin
             "{number} was “done”, but it is lost: no disk has it"
         );
     }
-    let [acked] = front else {
+    let [acked] = frontier else {
         return match numbers.len() {
             2 => tr!("{number}, “done”, both kept, on {have} of {copies}"),
             _ => tr!("{number}, “done”, all kept, on {have} of {copies}"),
@@ -106,7 +133,7 @@ fn note(moment: &Moment<'_>, key: KeyId, front: &[Acked], copies: &str) -> Strin
             "{number} is the last “done” write; {other} is not “done”, and is on {on} of {copies}"
         );
     }
-    let but_no_answer = unheard(moment, acked.write).map_or(String::new(), |client| {
+    let but_no_answer = client_without_ack(moment, acked.write).map_or(String::new(), |client| {
         tr!(
             ", but {client} got no answer",
             client = moment.names.client(client)
@@ -133,29 +160,11 @@ fn note(moment: &Moment<'_>, key: KeyId, front: &[Acked], copies: &str) -> Strin
     }
 }
 
-/// The client of an acknowledged write, if it gave up before "done" came, and has not heard "done" for the same write sent
-/// again.
-fn unheard(moment: &Moment<'_>, write: WriteId) -> Option<ClientId> {
-    let mut again = moment.index.writes.retries_of(write, moment.happened);
-    let is_heard =
-        again.any(|again| matches!(moment.outcome_of(again), Some(Outcome::Written { .. })));
-    let gave_up = moment.outcome_of(write) == Some(Outcome::Unknown) && !is_heard;
+/// The client of an acknowledged write, if it timed out before the acknowledgement came, and got none for a retry either.
+fn client_without_ack(moment: &Moment<'_>, write: WriteId) -> Option<ClientId> {
+    let mut retries = moment.index.writes.retries_of(write, moment.happened);
+    let has_acked_retry =
+        retries.any(|retry| matches!(moment.outcome_of(retry), Some(Outcome::Written { .. })));
+    let gave_up = moment.outcome_of(write) == Some(Outcome::Unknown) && !has_acked_retry;
     gave_up.then_some(moment.index.writes.get(write)?.op.client)
-}
-
-/// What each key should hold at the cursor, and how many copies have that.
-pub fn true_values(run: &dyn Run, index: &NarrationIndex) -> Vec<String> {
-    let moment = Moment::new(run, index);
-    let line = |key: KeyId| {
-        let truth = truth(&moment, key)?;
-        let (name, value) = (moment.names.key(key), truth.value(&moment));
-        Some(tr!(
-            "The value of {name} should be {value}: {note}.",
-            note = truth.note
-        ))
-    };
-    (0..moment.structure.keys)
-        .map(KeyId)
-        .filter_map(line)
-        .collect()
 }

@@ -1,4 +1,4 @@
-//! Names and values in the few words that fit on a copy, a message or a screen: "$40", "milk, eggs".
+//! Short labels for names, values and writes, such as "$40" or "milk, eggs". They fit on a replica, a message or a screen.
 
 use replication::primitives::ids::{
     Change, Function, Held, ItemId, KeyId, KeySet, NodeId, OpId, Place, Value, WriteId,
@@ -9,17 +9,17 @@ use text::{tr, trn};
 
 use crate::quantity::listed;
 
-/// The most characters of a set whose items are listed.
-const LISTED_MAX: usize = 32;
-/// The first key of live traffic. The other one holds the answers.
-const QUESTION: KeyId = KeyId(0);
+/// A set whose items take more characters than this is shown as a count.
+const SET_CHARS_MAX: usize = 32;
+/// In the playground's live traffic, clients post numbered questions to this key, and answers to the other one.
+const QUESTION_KEY: KeyId = KeyId(0);
 
-/// Names, values and writes as text, for the run of a [`Moment`].
+/// Names, values and writes as text, for the run of a [`Moment`]. A `…_label` is for the picture, and `…_in_sentence` for prose.
 pub trait Wording<'a> {
     /// The name of a node or a client.
     fn place_name(&self, place: Place) -> &'a str;
 
-    /// The name of whoever works on an operation as this node: see [`Scenario::place_of`](replication::scenario::Scenario::place_of).
+    /// The name of the node or client that coordinates `op`: see [`Scenario::place_of`](replication::scenario::Scenario::place_of).
     fn coordinator_name(&self, node: NodeId, op: OpId) -> &'a str;
 
     /// "photo and balance".
@@ -47,46 +47,46 @@ pub trait Wording<'a> {
     /// "Blue (#3) and Red (#4)".
     fn siblings_text(&self, held: &[Held], siblings: &[(KeyId, Held)], key: KeyId) -> String;
 
-    /// The value that its key has because of a write.
+    /// The value of the write's key after that write.
     fn value_text_after(&self, write: WriteId) -> Option<String>;
 
-    /// A value. It has its key's name if a diagram is about several `keys`.
+    /// Prefixes `value` with the name of its key, if `keys` has more than one.
     fn with_key_if_several(&self, key: KeyId, value: &str, keys: KeySet) -> String;
 
-    /// A value of a key.
+    /// A value as its key displays it: "$40", "Q7", "3 items".
     fn value_label(&self, key: KeyId, value: Value) -> String;
 
-    /// What the values of a key are, such as "room". `None` if keys are not shown.
+    /// The name of a key, such as "room". `None` if the picture shows values without keys.
     fn key_label(&self, key: KeyId) -> Option<&str>;
 
-    /// A change always names what it changes. A value does so only if keys are shown.
+    /// Prefixes `value` with the name of its key: always for a change such as "+ milk", and otherwise only if keys are shown.
     fn with_key_label(&self, key: KeyId, value: &str) -> Option<String>;
 
     /// "x = 1", or "cart + milk".
     fn assignment_text(&self, key: KeyId, value: &str) -> String;
 
-    /// A question or an answer of live traffic in full, where there is room for that.
+    /// The long label of a value of live traffic: "Question 7", "Answer 7".
     fn post_title(&self, key: KeyId, value: Value) -> Option<String>;
 
-    /// A value of a key in a sentence. Words are in quotes.
+    /// A value of a key in a sentence. Texts and sets are in quotes.
     fn value_in_sentence(&self, key: KeyId, value: Value) -> String;
 
-    /// A write in a sentence, by what the stage shows of it.
+    /// A write in a sentence, by its [result](Wording::result_label).
     fn write_in_sentence(&self, write: WriteId) -> String;
 
-    /// The same for a write that may have no result yet.
+    /// A write in a sentence, by its [request](Wording::request_label), so it needs no result yet.
     fn request_in_sentence(&self, write: WriteId) -> String;
 
     /// Whether a value is a set that is too long to be listed.
     fn is_too_long_to_list(&self, value: Value) -> bool;
 
-    /// What a write asks for: "$40", "− $60", "+ milk". A blank follows the sign of a change, so that it can't be taken for a value.
+    /// What a write asks for: "$40", "− $60", "+ milk". A space follows the sign of a change, to tell it from a value.
     fn request_label(&self, write: WriteId) -> String;
 
-    /// The same for a write that may not have begun.
+    /// Like [`Wording::request_label`], for a write that may not have begun.
     fn change_label(&self, key: KeyId, change: Change) -> String;
 
-    /// The value that a write has made. If each copy computes its own, what the write asked for.
+    /// The value that a write has produced or, if each replica computes its own, what the write asked for.
     fn result_label(&self, write: WriteId) -> String;
 }
 
@@ -173,7 +173,9 @@ impl<'a> Wording<'a> for Moment<'a> {
         let is_money =
             self.run.scenario().shown_as.get(usize::from(key.0)) == Some(&ShownAs::Money);
         match value {
-            Value::Number(number) if self.display.values == Values::Posts && key == QUESTION => {
+            Value::Number(number)
+                if self.display.values == Values::Posts && key == QUESTION_KEY =>
+            {
                 tr!(context: "short for a numbered question", "Q{number}")
             }
             Value::Number(number) if self.display.values == Values::Posts => {
@@ -219,7 +221,9 @@ impl<'a> Wording<'a> for Moment<'a> {
 
     fn post_title(&self, key: KeyId, value: Value) -> Option<String> {
         match value {
-            Value::Number(number) if self.display.values == Values::Posts && key == QUESTION => {
+            Value::Number(number)
+                if self.display.values == Values::Posts && key == QUESTION_KEY =>
+            {
                 Some(tr!("Question {number}"))
             }
             Value::Number(number) if self.display.values == Values::Posts => {
@@ -248,16 +252,19 @@ impl<'a> Wording<'a> for Moment<'a> {
     }
 
     fn is_too_long_to_list(&self, value: Value) -> bool {
-        let (count, chars) = (value.items().iter()).fold((0, 0), |(count, chars), item| {
-            (count + 1, chars + self.item_name(item).chars().count() + 2)
-        });
-        count > 1 && chars > LISTED_MAX
+        let items = value.items();
+        // Each item is followed by a comma and a space.
+        let chars: usize = items
+            .iter()
+            .map(|item| self.item_name(item).chars().count() + 2)
+            .sum();
+        items.iter().count() > 1 && chars > SET_CHARS_MAX
     }
 
     fn request_label(&self, write: WriteId) -> String {
-        let facts = self.index.writes.get(write);
-        facts.map_or_else(String::new, |facts| {
-            self.change_label(facts.key, facts.change)
+        let entry = self.index.writes.get(write);
+        entry.map_or_else(String::new, |entry| {
+            self.change_label(entry.key, entry.change)
         })
     }
 
@@ -279,25 +286,26 @@ impl<'a> Wording<'a> for Moment<'a> {
     }
 
     fn result_label(&self, write: WriteId) -> String {
-        let facts = self
+        let entry = self
             .index
             .writes
             .get(write)
-            .filter(|facts| matches!(facts.change, Change::Add(_)) && !self.is_multi_leader());
-        let made = facts.and_then(|facts| Some(self.value_label(facts.key, facts.value?)));
-        made.unwrap_or_else(|| self.request_label(write))
+            .filter(|entry| matches!(entry.change, Change::Add(_)) && !self.is_multi_leader());
+        let result = entry.and_then(|entry| Some(self.value_label(entry.key, entry.value?)));
+        result.unwrap_or_else(|| self.request_label(write))
     }
 }
 
+/// Fits a write's label into a sentence, with quotes or the key's name where it needs them.
 fn cite_write(moment: &Moment<'_>, write: WriteId, value: String) -> String {
-    let Some(facts) = moment.index.writes.get(write) else {
+    let Some(entry) = moment.index.writes.get(write) else {
         return value;
     };
-    match facts.change {
-        Change::Set(value) if let Some(post) = moment.post_title(facts.key, value) => post,
+    match entry.change {
+        Change::Set(value) if let Some(post) = moment.post_title(entry.key, value) => post,
         // A bare value would not say what it is.
         Change::Set(Value::Number(_) | Value::Text(_)) | Change::Add(_)
-            if let Some(value) = moment.with_key_label(facts.key, &value) =>
+            if let Some(value) = moment.with_key_label(entry.key, &value) =>
         {
             tr!("“{value}”")
         }
@@ -306,7 +314,7 @@ fn cite_write(moment: &Moment<'_>, write: WriteId, value: String) -> String {
     }
 }
 
-/// Whether these words are a change, as [`Wording::change_label`] puts it.
-fn is_change(words: &str) -> bool {
-    words.starts_with("+ ") || words.starts_with("− ")
+/// Whether a label is a relative change, as [`Wording::change_label`] formats it.
+fn is_change(label: &str) -> bool {
+    label.starts_with("+ ") || label.starts_with("− ")
 }

@@ -1,32 +1,32 @@
-//! The one reader of the site's addresses: what stands after the `#`.
+//! Parses the web app's URL fragments: the part after the `#`.
 //!
-//! An address names a place, and may have parts: `practice?chapter=lag&lang=es`. All places share the parts `lang` and
-//! `theme`. The others are the place's own, and only the place knows what their values mean.
+//! A fragment names a route, and may have query parameters: `practice?chapter=lag&lang=es`. All routes take the parameters
+//! `lang` and `theme`. The others belong to the route, and only the route knows what their values mean.
 
 use std::fmt;
 
 use percent_encoding::{AsciiSet, CONTROLS, percent_decode_str, utf8_percent_encode};
 
-/// The playground's name.
+/// The name of the playground's route.
 pub const PLAYGROUND: &str = "playground";
-/// The name of a history of the library follows this.
+/// The prefix of a fragment that names an example history.
 pub const HISTORY_EXAMPLE: &str = "history=";
-/// The parts that every place takes.
+/// The parameters that every route takes.
 pub const SHARED_PARTS: [&str; 2] = ["theme", "lang"];
 
-/// The places that have a name of their own. No story can have one of these names.
+/// The routes with a reserved name, which no story (a hand-written scenario) can have.
 pub const PLACES: [(&str, SitePlace); 8] = [
     (PLAYGROUND, SitePlace::Playground),
     ("compare", SitePlace::Compare),
     ("puzzles", SitePlace::Puzzles),
-    Page::Write.place(),
-    Page::Practice.place(),
-    Page::History.place(),
-    Page::Glossary.place(),
-    Page::Limits.place(),
+    Page::Write.route_entry(),
+    Page::Practice.route_entry(),
+    Page::History.route_entry(),
+    Page::Glossary.route_entry(),
+    Page::Limits.route_entry(),
 ];
 
-/// Where an address leads.
+/// Where a fragment leads.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum SitePlace {
     /// The playground, which is also the home page.
@@ -37,27 +37,27 @@ pub enum SitePlace {
     Puzzles,
     /// A page that is not a run.
     Page(Page),
-    /// A story. If the address has no name, its parts may say which.
+    /// A story. If the fragment has no name, its parameters may say which.
     Story,
 }
 
-/// A page that is not a run. The open run waits meanwhile.
+/// A page that shows no simulation run. The open run waits meanwhile.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Page {
     /// What the simulation leaves out.
     Limits,
-    /// The judge of histories.
+    /// Checks a history of operations for consistency.
     History,
     /// What the words mean.
     Glossary,
-    /// Questions without end.
+    /// Generated practice questions.
     Practice,
-    /// A text, and its run.
+    /// An editor for a scenario in text form.
     Write,
 }
 
 impl Page {
-    /// Its name in an address, which is also the id of its element.
+    /// The page's name in a fragment, which is also the id of its HTML element.
     pub const fn name(self) -> &'static str {
         match self {
             Page::Limits => "limits",
@@ -68,12 +68,12 @@ impl Page {
         }
     }
 
-    const fn place(self) -> (&'static str, SitePlace) {
+    const fn route_entry(self) -> (&'static str, SitePlace) {
         (self.name(), SitePlace::Page(self))
     }
 }
 
-/// Colours.
+/// The colour scheme.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Theme {
     /// Dark on light.
@@ -83,7 +83,7 @@ pub enum Theme {
 }
 
 impl Theme {
-    /// Its name in an address.
+    /// The value of the parameter `theme`.
     pub fn name(self) -> &'static str {
         match self {
             Theme::Light => "light",
@@ -92,21 +92,21 @@ impl Theme {
     }
 }
 
-/// What the [shared parts](SHARED_PARTS) of an address say.
+/// The values of the [`SHARED_PARTS`].
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct SharedParts {
-    /// Light or dark, whatever the visitor's system says.
+    /// Overrides the colour scheme of the visitor's system.
     pub theme: Option<Theme>,
-    /// The tag of the page's language, whatever the visitor and the story say.
+    /// A language tag that overrides the visitor's and the story's language.
     pub language: Option<String>,
 }
 
-/// An address without its `#`. It keeps each part as it was written, even one that its place will refuse.
+/// A URL fragment without its `#`. It keeps each parameter as it was written, even one that its route will reject.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Fragment(String);
 
 impl Fragment {
-    /// Reads what stands after the `#`.
+    /// Parses the text after the `#`.
     pub fn read(text: &str) -> Self {
         // People who leave out the name leave out the `?` too.
         if text.contains('=') && !text.contains('?') && !text.starts_with(HISTORY_EXAMPLE) {
@@ -115,31 +115,33 @@ impl Fragment {
         Fragment(text.to_owned())
     }
 
-    /// Reads a browser's `location.hash`, without the full stop that mail programs take from the sentence around a link.
-    /// If a full stop ends a text of several words, with `%20` between them, it belongs to that text.
+    /// Parses a browser's `location.hash`. It drops a trailing full stop, which mail programs take from the sentence around a
+    /// link, unless that ends a value with `%` in it, such as several words with `%20` between them.
     pub fn of_hash(hash: &str) -> Self {
         let text = hash.strip_prefix('#').unwrap_or(hash);
-        let last_part = &text[text.rfind('&').unwrap_or_default()..];
-        let cut = text.strip_suffix('.').filter(|_| !last_part.contains('%'));
-        Fragment::read(cut.unwrap_or(text))
+        let last_param = &text[text.rfind('&').unwrap_or_default()..];
+        match text.strip_suffix('.') {
+            Some(trimmed) if !last_param.contains('%') => Fragment::read(trimmed),
+            _ => Fragment::read(text),
+        }
     }
 
-    /// The address as it is written.
+    /// The fragment as it is written.
     pub fn as_str(&self) -> &str {
         &self.0
     }
 
-    /// Whether it is the address of the home page.
+    /// Whether this is the fragment of the home page.
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
 
-    /// What stands before the parts, not [decoded].
+    /// The text before the parameters, still percent-encoded.
     pub fn name(&self) -> &str {
         self.0.split_once('?').map_or(&self.0, |(name, _)| name)
     }
 
-    /// Where it leads.
+    /// Where the fragment leads.
     pub fn place(&self) -> SitePlace {
         if self.is_empty() {
             return SitePlace::Playground;
@@ -148,10 +150,10 @@ impl Fragment {
             return SitePlace::Page(Page::History);
         }
         let named = PLACES.iter().find(|(name, _)| *name == self.name());
-        named.map_or(SitePlace::Story, |(_, place)| *place)
+        named.map_or(SitePlace::Story, |(_, route)| *route)
     }
 
-    /// The page to which it leads, unless it leads to a run.
+    /// The page that the fragment leads to, unless it leads to a run.
     pub fn page(&self) -> Option<Page> {
         match self.place() {
             SitePlace::Page(page) => Some(page),
@@ -159,34 +161,34 @@ impl Fragment {
         }
     }
 
-    /// The name of the history of the library that it asks for.
+    /// The name of the example history that the fragment asks for.
     pub fn history_example(&self) -> Option<&str> {
         self.name().strip_prefix(HISTORY_EXAMPLE)
     }
 
-    /// The name and the value of each part, in their order, and not [decoded].
+    /// The name and the value of each parameter, in order, and still percent-encoded.
     pub fn parts(&self) -> impl Iterator<Item = (&str, &str)> {
-        self.written_parts().map(name_and_value)
+        self.raw_params().map(name_and_value)
     }
 
-    /// The same without the shared parts.
+    /// The parameters without the shared ones.
     pub fn own_parts(&self) -> impl Iterator<Item = (&str, &str)> {
         self.parts()
             .filter(|(name, _)| !SHARED_PARTS.contains(name))
     }
 
-    /// Whether it says more than its place and the shared parts.
+    /// Whether there are parameters besides the shared ones.
     pub fn has_own_parts(&self) -> bool {
         self.own_parts().next().is_some()
     }
 
-    /// The value of a part. If the address has it twice, the last one counts.
+    /// The value of a parameter. If it occurs twice, the last one counts.
     pub fn part(&self, wanted: &str) -> Option<&str> {
         let named = self.parts().filter(|(name, _)| *name == wanted);
         named.last().map(|(_, value)| value)
     }
 
-    /// What the shared parts say, and an error for each bad one, with its name, its value and what is allowed.
+    /// Parses the shared parameters. Also returns an error for each bad one, with its name, its value and what is allowed.
     pub fn shared(&self) -> (SharedParts, Vec<String>) {
         let (mut shared, mut problems) = (SharedParts::default(), Vec::new());
         for (name, value) in self.parts() {
@@ -208,33 +210,33 @@ impl Fragment {
         (shared, problems)
     }
 
-    /// The same address with another value for a part, which then comes last. An empty value removes the part.
+    /// Returns a copy with a new value for a parameter, which then comes last. An empty value removes the parameter.
     #[must_use]
     pub fn with(&self, name: &str, value: &str) -> Self {
         let new = format!("{name}={value}");
         let others = self
-            .written_parts()
-            .filter(|part| name_and_value(part).0 != name);
-        let parts = Vec::from_iter(others.chain((!value.is_empty()).then_some(&*new)));
-        if parts.is_empty() {
+            .raw_params()
+            .filter(|param| name_and_value(param).0 != name);
+        let params = Vec::from_iter(others.chain((!value.is_empty()).then_some(&*new)));
+        if params.is_empty() {
             return Fragment(self.name().to_owned());
         }
-        // With parts, an address without a name means a story.
-        let place = if self.is_empty() {
+        // With parameters, a fragment without a name would mean a story.
+        let route = if self.is_empty() {
             PLAYGROUND
         } else {
             self.name()
         };
-        Fragment(format!("{place}?{}", parts.join("&")))
+        Fragment(format!("{place}?{}", params.join("&"), place = route))
     }
 
-    /// The same parts after another name.
+    /// Returns a copy with another name and the same parameters.
     #[must_use]
     pub fn named(&self, name: &str) -> Self {
         Fragment(format!("{name}{}", &self.0[self.name().len()..]))
     }
 
-    /// Another address, with the shared parts of this one.
+    /// Returns the fragment `address`, with the shared parameters of this one.
     #[must_use]
     pub fn moved_to(&self, address: &str) -> Self {
         let shared = self.parts().filter(|(name, _)| SHARED_PARTS.contains(name));
@@ -243,9 +245,9 @@ impl Fragment {
         })
     }
 
-    fn written_parts(&self) -> impl Iterator<Item = &str> {
-        let (_, parts) = self.0.split_once('?').unwrap_or_default();
-        parts.split('&').filter(|part| !part.is_empty())
+    fn raw_params(&self) -> impl Iterator<Item = &str> {
+        let (_, params) = self.0.split_once('?').unwrap_or_default();
+        params.split('&').filter(|param| !param.is_empty())
     }
 }
 
@@ -255,18 +257,18 @@ impl fmt::Display for Fragment {
     }
 }
 
-fn name_and_value(part: &str) -> (&str, &str) {
-    part.split_once('=').unwrap_or((part, ""))
+fn name_and_value(param: &str) -> (&str, &str) {
+    param.split_once('=').unwrap_or((param, ""))
 }
 
-/// The error for a part: its name, the start of its value, and what is `allowed`.
+/// The error message for a parameter: its name, the start of its value, and what is `allowed`.
 pub fn refusal(name: &str, value: &str, allowed: &str) -> String {
     let value = decoded(value).unwrap_or_else(|_| value.to_owned());
     let shown: String = value.chars().take(40).collect();
     format!("{name}={shown}: {allowed}")
 }
 
-/// The characters that an address writes as bytes, such as `%20`.
+/// The characters that are percent-encoded.
 const ESCAPED: &AsciiSet = &CONTROLS
     .add(b' ')
     .add(b'"')
@@ -287,7 +289,7 @@ const ESCAPED: &AsciiSet = &CONTROLS
     .add(b'|')
     .add(b'}');
 
-/// A text as a name or a value of an address.
+/// Percent-encodes a text for use as a name or a value.
 pub fn encoded(text: &str) -> String {
     let mut encoded = String::from_iter(utf8_percent_encode(text, ESCAPED));
     // At the end of a link, a full stop is taken for that of the sentence around it.
@@ -298,19 +300,21 @@ pub fn encoded(text: &str) -> String {
     encoded
 }
 
-/// The text that a name or a value stands for.
+/// Decodes a percent-encoded name or value.
 ///
 /// # Errors
-/// If its bytes are not written as `%20` is, or are no text.
+/// If a `%` is not followed by two hexadecimal digits, or the bytes are not UTF-8.
 pub fn decoded(text: &str) -> Result<String, String> {
     // The library would keep a stray `%`, which is the sign of a link that was cut off.
-    let begins_with_byte = |rest: &str| {
+    let starts_with_hex_pair = |rest: &str| {
         rest.as_bytes()
             .first_chunk::<2>()
             .is_some_and(|digits| digits.iter().all(u8::is_ascii_hexdigit))
     };
     match percent_decode_str(text).decode_utf8() {
-        Ok(decoded) if text.split('%').skip(1).all(begins_with_byte) => Ok(decoded.into_owned()),
+        Ok(decoded) if text.split('%').skip(1).all(starts_with_hex_pair) => {
+            Ok(decoded.into_owned())
+        }
         _ => Err("a percent sign must come before two digits, as in %20".to_owned()),
     }
 }

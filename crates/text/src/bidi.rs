@@ -1,9 +1,9 @@
-//! Names that are written from right to left, as Arabic and Hebrew are.
+//! Bidirectional text: keeps right-to-left names (Arabic, Hebrew) from reordering the text around them.
 
-/// A character without width that is written from left to right.
-const LEFT_TO_RIGHT: char = '\u{200e}';
+/// An invisible character that counts as left-to-right text.
+const LEFT_TO_RIGHT_MARK: char = '\u{200e}';
 
-/// Whether a text has characters that are written from right to left, or that turn others round.
+/// Whether a text has right-to-left characters, or Unicode controls that change the direction.
 pub fn has_rtl(text: &str) -> bool {
     text.chars().any(|char| {
         matches!(
@@ -20,7 +20,7 @@ pub fn has_rtl(text: &str) -> bool {
     })
 }
 
-/// The text with an arrow for each of the two characters that turn all letters after them round.
+/// Replaces the two direction overrides (U+202D and U+202E) with visible arrows.
 pub fn without_overrides(text: String) -> String {
     if text.contains(['\u{202d}', '\u{202e}']) {
         text.replace('\u{202d}', "⇒").replace('\u{202e}', "⇐")
@@ -29,15 +29,16 @@ pub fn without_overrides(text: String) -> String {
     }
 }
 
-/// The name for a line from left to right. It does not turn round what stands next to it: `x: 1 → 7` would otherwise say
+/// Makes a name safe within a left-to-right line. Without this, a right-to-left name `x` would make `x: 1 → 7` read
 /// "from 7 to 1".
 pub fn in_line(name: &str) -> String {
     if !has_rtl(name) {
         return name.to_owned();
     }
     let mut name = without_overrides(name.to_owned());
+    // Embedding and isolate controls.
     name.retain(|letter| !matches!(letter, '\u{202a}'..='\u{202c}' | '\u{2066}'..='\u{2069}'));
-    name.push(LEFT_TO_RIGHT);
+    name.push(LEFT_TO_RIGHT_MARK);
     name
 }
 

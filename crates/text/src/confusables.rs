@@ -1,25 +1,29 @@
-//! Names that differ but look the same.
+//! Detects confusable names: names that differ but look the same, such as "Key" and "key", or Latin and Cyrillic "a".
 
 use crate::escape::quoted;
 
-/// A sentence about two of these names that look alike. They may differ in blanks, invisible characters, capital
-/// letters, the width of letters, the spelling of accents, Greek and Cyrillic letters that look like Latin ones, marks
-/// around them such as quotes, or a last full stop. They count as two names, because a store may have both.
+/// Returns a warning about two of `names` that look alike, if any do. `what` is their plural noun, such as "keys".
+///
+/// They may differ in blanks, invisible characters, case, the width of letters, the encoding of accents, Greek and
+/// Cyrillic letters that look like Latin ones, marks around them such as quotes, or a last full stop. They still count
+/// as two names, because a store may have both.
 pub fn alike(what: &str, names: &[String]) -> Option<String> {
-    let has_accents = names.iter().any(|name| name.contains(is_accent));
-    let seen = names.iter().map(|name| (skeleton(name, has_accents), name));
-    let mut seen: Vec<(String, &String)> = seen.collect();
-    seen.sort_unstable();
-    let alike = seen.windows(2).find(|pair| pair[0].0 == pair[1].0)?;
+    let has_accents = names.iter().any(|name| name.contains(is_combining_accent));
+    let mut by_skeleton =
+        Vec::from_iter(names.iter().map(|name| (skeleton(name, has_accents), name)));
+    by_skeleton.sort_unstable();
+    let [(_, first), (_, second)] = by_skeleton
+        .array_windows()
+        .find(|[(a, _), (b, _)]| a == b)?;
     Some(format!(
         "{} and {} count as two {what}. If they are one, write the name in one way.",
-        spelt(alike[0].1),
-        spelt(alike[1].1)
+        spelt(first),
+        spelt(second)
     ))
 }
 
 /// What people put around a name, to quote it or to stress it.
-const AROUND: [char; 9] = ['`', '*', '_', '"', '\'', '“', '”', '‘', '’'];
+const QUOTING_MARKS: [char; 9] = ['`', '*', '_', '"', '\'', '“', '”', '‘', '’'];
 
 /// Greek and Cyrillic letters, and the Latin letters that they look like.
 const LOOKS_LATIN: [&str; 2] = [
@@ -28,44 +32,47 @@ const LOOKS_LATIN: [&str; 2] = [
 ];
 
 /// The Latin letter that this one looks like, if there is one.
-fn latin(letter: char) -> Option<char> {
+fn latin_lookalike(letter: char) -> Option<char> {
     let [letters, latin] = LOOKS_LATIN;
-    let place = letters.chars().position(|other| other == letter)?;
-    latin.chars().nth(place)
+    let index = letters.chars().position(|other| other == letter)?;
+    latin.chars().nth(index)
 }
 
 /// A number without the zeros that a spreadsheet drops: `1.0` and `001` are `1`.
-fn number(name: &str) -> Option<&str> {
+fn normalized_number(name: &str) -> Option<&str> {
     let (whole, decimals) = name.split_once('.').unwrap_or((name, "0"));
     let are_digits = |text: &str| !text.is_empty() && text.bytes().all(|b| b.is_ascii_digit());
-    let short = if name.contains('.') {
+    let trimmed = if name.contains('.') {
         name.trim_end_matches('0').trim_end_matches('.')
     } else {
         name
     };
     let digits = whole.trim_start_matches('0').len().max(1);
-    (are_digits(whole) && are_digits(decimals)).then(|| &short[whole.len() - digits..])
+    (are_digits(whole) && are_digits(decimals)).then(|| &trimmed[whole.len() - digits..])
 }
 
-/// What a reader sees of a name. If some names write accents as separate characters, all letters with an accent count
-/// as the same.
+/// Normalises a name, so that names that look alike become equal. `has_accents` says whether any of the names has
+/// combining accents: then all accented letters count as the same.
 pub fn skeleton(name: &str, has_accents: bool) -> String {
     let mut skeleton = String::new();
-    let name = name.trim_matches(AROUND);
-    let name = number(name).unwrap_or(name);
-    for letter in name.chars().filter(|letter| is_seen(*letter)) {
+    let name = name.trim_matches(QUOTING_MARKS);
+    let name = normalized_number(name).unwrap_or(name);
+    for letter in name.chars().filter(|letter| is_visible(*letter)) {
         match letter {
-            _ if is_accent(letter) => {
+            _ if is_combining_accent(letter) => {
                 skeleton.pop();
                 skeleton.push('´');
             }
+            // Latin letters with accents.
             '\u{c0}'..='\u{24f}' if has_accents => skeleton.push('´'),
+            // The full-width forms of ASCII.
             '\u{ff01}'..='\u{ff5e}' => {
                 let narrow = char::from_u32(letter as u32 - 0xfee0);
                 skeleton.extend(narrow.unwrap_or(letter).to_lowercase());
             }
+            // Greek and Cyrillic.
             '\u{370}'..='\u{4ff}' => {
-                skeleton.extend(latin(letter).unwrap_or(letter).to_lowercase())
+                skeleton.extend(latin_lookalike(letter).unwrap_or(letter).to_lowercase())
             }
             _ => skeleton.extend(letter.to_lowercase()),
         }
@@ -75,25 +82,24 @@ pub fn skeleton(name: &str, has_accents: bool) -> String {
     skeleton
 }
 
-/// Whether it is an accent that applies to the letter before it.
-fn is_accent(letter: char) -> bool {
+fn is_combining_accent(letter: char) -> bool {
     matches!(letter, '\u{300}'..='\u{36f}')
 }
 
 /// The name in quotes, with the codes of invisible characters.
 pub fn spelt(name: &str) -> String {
-    let mut spelt = String::new();
+    let mut text = String::new();
     for letter in quoted(name).chars() {
-        if letter == ' ' || is_seen(letter) {
-            spelt.push(letter)
+        if letter == ' ' || is_visible(letter) {
+            text.push(letter)
         } else {
-            spelt.extend(letter.escape_unicode())
+            text.extend(letter.escape_unicode())
         }
     }
-    spelt
+    text
 }
 
-fn is_seen(letter: char) -> bool {
+fn is_visible(letter: char) -> bool {
     !is_blank(letter) && !letter.is_control()
 }
 

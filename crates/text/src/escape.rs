@@ -1,14 +1,14 @@
-//! The one rule by which users' text stays text.
+//! Escapes user text for each kind of output: a terminal, JSON, XML or CSV.
 //!
-//! A title or a name can have any characters. Some of them [act](acts): they move a terminal's cursor, begin a new
-//! line, or make an XML file invalid. Every output shows such a character as its code, such as `\n` or `\u{1b}`.
+//! A title or a name can have any characters. Some of them are [unsafe](is_unsafe): they move a terminal's cursor, begin a
+//! new line, or make an XML file invalid. Every output shows such a character as its code, such as `\n` or `\u{1b}`.
 //! `docs/exports.md` describes the rule for users.
 
 use std::borrow::Cow;
 
-/// Whether a character does something, instead of being shown: a control character, a line or paragraph separator, one
-/// that turns all letters after it round, or one that XML forbids.
-pub fn acts(character: char) -> bool {
+/// Whether a character has an effect instead of being shown: a control character, a line or paragraph separator, a
+/// bidirectional override, or one that XML forbids.
+pub fn is_unsafe(character: char) -> bool {
     character.is_control()
         || matches!(
             character,
@@ -16,8 +16,8 @@ pub fn acts(character: char) -> bool {
         )
 }
 
-/// Whether a character [acts], or hides in a word: two words that differ only in it look the same. An error shows all of
-/// these as codes, because they may be the mistake.
+/// Whether a character is [unsafe](is_unsafe) or invisible, so that two words that differ only in it look the same.
+/// Error messages show all of these as codes, because they may be the mistake.
 pub fn hides(character: char) -> bool {
     character.is_control()
         || matches!(character,
@@ -25,25 +25,25 @@ pub fn hides(character: char) -> bool {
                 | '\u{feff}' | '\u{fffe}' | '\u{ffff}')
 }
 
-/// The text on one line, with a code for each character that acts.
+/// Returns the text on one line, with a code for each unsafe character.
 pub fn line(text: &str) -> Cow<'_, str> {
-    except(text, &[], as_code)
+    escape_unsafe(text, &[], push_code)
 }
 
-/// As [`line()`], for a text whose line breaks are our own.
+/// Like [`line()`], but keeps line breaks. It is for a text whose line breaks are not the user's.
 pub fn lines(text: &str) -> Cow<'_, str> {
-    except(text, &['\n'], as_code)
+    escape_unsafe(text, &['\n'], push_code)
 }
 
-/// How many characters of a foreign text a message repeats.
+/// How many characters of a user's text a message quotes.
 const QUOTED_CHARS_MAX: usize = 40;
 
 /// A text in quotes that fits into one line. It is cut short, and control characters and invisible ones appear as
 /// codes.
 pub fn quoted(text: &str) -> String {
     let mut quoted = String::from("\"");
-    for (place, character) in text.chars().enumerate() {
-        if place == QUOTED_CHARS_MAX {
+    for (index, character) in text.chars().enumerate() {
+        if index == QUOTED_CHARS_MAX {
             quoted.push('…');
             break;
         }
@@ -57,16 +57,15 @@ pub fn quoted(text: &str) -> String {
     quoted
 }
 
-/// JSON or EDN that means exactly the same, and is safe on a terminal. Their writers escape only the first 32 characters.
-/// Tabs and line ends stay.
+/// Escapes the unsafe characters in serialised JSON or EDN, whose writers only escape those below U+0020. The result means
+/// the same, and is safe on a terminal. Tabs and line ends stay.
 pub fn json(text: &str) -> Cow<'_, str> {
-    except(text, &['\t', '\n', '\r'], |character, json| {
+    escape_unsafe(text, &['\t', '\n', '\r'], |character, json| {
         *json += &format!("\\u{:04x}", u32::from(character));
     })
 }
 
-/// The text as it stands in XML or HTML, between tags or in double quotation marks. Characters that act need
-/// [`line()`] first.
+/// Escapes a text for XML or HTML, between tags or in double quotation marks. Unsafe characters need [`line()`] first.
 pub fn markup(text: &str) -> String {
     let text = text.replace('&', "&amp;").replace('"', "&quot;");
     text.replace('<', "&lt;").replace('>', "&gt;")
@@ -77,33 +76,36 @@ pub fn cell(text: &str) -> String {
     if text.contains([',', '"', '\n']) {
         quoted_cell(text)
     } else {
-        no_formula(text)
+        defuse_formula(text)
     }
 }
 
 /// A cell of CSV in quotation marks, as RFC 4180 describes it. A cell may have tabs and line breaks, so they stay.
 pub fn quoted_cell(text: &str) -> String {
-    format!("\"{}\"", no_formula(text).replace('"', "\"\""))
+    format!("\"{}\"", defuse_formula(text).replace('"', "\"\""))
 }
 
 /// Puts an apostrophe before a text that a spreadsheet would read as a formula. Quotation marks don't prevent that.
 ///
 /// A text that already begins with an apostrophe gets another one. So a reader can always remove the first apostrophe.
-fn no_formula(text: &str) -> String {
+fn defuse_formula(text: &str) -> String {
     // Some spreadsheets skip blanks, and some accept the wide signs of East Asian keyboards.
     const SIGNS: [char; 8] = ['=', '+', '-', '@', '＝', '＋', '－', '＠'];
     let is_formula = text.starts_with(['\t', '\r', '\'']) || text.trim_start().starts_with(SIGNS);
     let apostrophe = if is_formula { "'" } else { "" };
-    format!("{apostrophe}{}", except(text, &['\t', '\n'], as_code))
+    format!(
+        "{apostrophe}{}",
+        escape_unsafe(text, &['\t', '\n'], push_code)
+    )
 }
 
-fn as_code(character: char, text: &mut String) {
+fn push_code(character: char, text: &mut String) {
     text.extend(character.escape_default());
 }
 
-/// Rewrites each character that acts, except those that the format has a use for.
-fn except<'a>(text: &'a str, kept: &[char], write: fn(char, &mut String)) -> Cow<'a, str> {
-    let is_escaped = |character| acts(character) && !kept.contains(&character);
+/// Rewrites each unsafe character with `write`, except those in `kept`.
+fn escape_unsafe<'a>(text: &'a str, kept: &[char], write: fn(char, &mut String)) -> Cow<'a, str> {
+    let is_escaped = |character| is_unsafe(character) && !kept.contains(&character);
     if !text.chars().any(is_escaped) {
         return text.into();
     }
@@ -151,7 +153,7 @@ mod tests {
         // This is the production `Char` of XML 1.0, without tabs and line ends.
         let is_allowed = |character| matches!(character, ' '..='\u{fffd}' | '\u{10000}'..);
         assert!(line(&all).chars().all(is_allowed));
-        assert!(all.chars().filter(|one| acts(*one)).all(hides));
+        assert!(all.chars().filter(|one| is_unsafe(*one)).all(hides));
     }
 
     #[test]

@@ -1,25 +1,25 @@
-//! From the bytes of a file to its text: the first step of every reader.
+//! Decodes the bytes of an input file to text: the first step of every parser.
 //!
 //! It takes UTF-8, and UTF-16 with a byte order mark, as Windows saves it. Other encodings are refused, because a wrong guess
 //! would silently garble names. It also takes any line endings, and the code fence that chats and Markdown put around a text.
 //! Every line keeps its number.
 //!
-//! A text can be shorter than its file. So a reader checks its limit first.
+//! A text can be shorter than its file, so a caller checks its size limit first.
 
 use std::borrow::Cow;
 
-use crate::file_kind::{NoText, no_text};
+use crate::file_kind::{NoText, detect_binary};
 
 const BYTE_ORDER_MARK: &[u8] = "\u{feff}".as_bytes();
 /// Old programs end a file with Ctrl-Z.
 const END_OF_FILE: u8 = 0x1a;
 
-/// Why a file has no text.
+/// Why a file can't be read as text.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Unreadable {
-    /// It is another kind of file.
+    /// The file has a binary format.
     Kind(NoText),
-    /// It is in another encoding, or damaged.
+    /// The file is in another encoding, or damaged.
     Encoding {
         /// The first line that shows this, from 1.
         line: usize,
@@ -27,7 +27,7 @@ pub enum Unreadable {
 }
 
 impl Unreadable {
-    /// The error. `wanted` says what the reader takes instead of another kind of file.
+    /// The error message. `wanted` says what the caller accepts instead of a binary file.
     pub fn said(self, wanted: &str) -> String {
         match self {
             Unreadable::Kind(NoText { kind, is_packed }) => {
@@ -41,18 +41,18 @@ impl Unreadable {
     }
 }
 
-/// The text of a file, as [`tidy`] leaves it.
+/// Decodes a file, and normalises its text with [`tidy`].
 ///
 /// # Errors
-/// If it is another kind of file, or in another encoding.
+/// If the file has a binary format, or another encoding.
 pub fn text(file: &[u8]) -> Result<String, Unreadable> {
     decode(file).map(|text| tidy(&text))
 }
 
-/// The text of a file without its byte order mark, and otherwise unchanged.
+/// Decodes a file and drops its byte order mark, without changing anything else.
 ///
 /// # Errors
-/// If it is another kind of file, or in another encoding.
+/// If the file has a binary format, or another encoding.
 pub fn decode(file: &[u8]) -> Result<String, Unreadable> {
     let bytes = to_utf8(file.into())?;
     match str::from_utf8(&bytes) {
@@ -61,30 +61,30 @@ pub fn decode(file: &[u8]) -> Result<String, Unreadable> {
     }
 }
 
-/// A text that was pasted or decoded, with a line feed at the end of its lines, and without what stands around it.
+/// Normalises line endings to `\n`, and removes a byte order mark, a trailing Ctrl-Z and code fences.
 pub fn tidy(text: &str) -> String {
     let text = text.replace("\r\n", "\n").replace('\r', "\n");
-    let bytes = unwrapped(text.into_bytes().into()).into_owned();
+    let bytes = strip_wrapping(text.into_bytes().into()).into_owned();
     String::from_utf8(bytes).expect("only whole characters were taken away")
 }
 
-/// The same step for what programs have printed, which may be large and may quote anything. Bytes that are not UTF-8
+/// Like [`text`], for the output of other programs, which may be large and may quote anything. Bytes that are not UTF-8
 /// stay. So do carriage returns if there are line feeds: progress bars put them within a line.
 ///
 /// # Errors
-/// If it is another kind of file, or if it is not even partly UTF-8.
+/// If the file has a binary format, or if it is not even partly UTF-8.
 pub fn printed(file: Cow<'_, [u8]>) -> Result<Cow<'_, [u8]>, Unreadable> {
     let mut file = to_utf8(file)?;
     if !file.contains(&b'\n') && file.contains(&b'\r') {
         let returns = file.to_mut().iter_mut().filter(|byte| **byte == b'\r');
         returns.for_each(|byte| *byte = b'\n');
     }
-    Ok(unwrapped(file))
+    Ok(strip_wrapping(file))
 }
 
 /// Converts UTF-16, and leaves other bytes as they are.
 fn to_utf8(file: Cow<'_, [u8]>) -> Result<Cow<'_, [u8]>, Unreadable> {
-    if let Some(kind) = no_text(&file) {
+    if let Some(kind) = detect_binary(&file) {
         return Err(Unreadable::Kind(kind));
     }
     let converted = match &*file {
@@ -110,11 +110,11 @@ fn wrong_encoding_after(valid: &[u8]) -> Unreadable {
     Unreadable::Encoding { line }
 }
 
-/// Takes away the marks at both ends. If the text begins with a fence, all fences become blank lines.
-fn unwrapped(mut text: Cow<'_, [u8]>) -> Cow<'_, [u8]> {
+/// Removes a byte order mark and trailing Ctrl-Zs. If the text begins with a code fence, all fences become blank lines.
+fn strip_wrapping(mut text: Cow<'_, [u8]>) -> Cow<'_, [u8]> {
     let start = BYTE_ORDER_MARK.len() * usize::from(text.starts_with(BYTE_ORDER_MARK));
     let last = text.iter().rposition(|byte| *byte != END_OF_FILE);
-    let end = last.map_or(0, |at| at + 1);
+    let end = last.map_or(0, |index| index + 1);
     match &mut text {
         Cow::Borrowed(bytes) => *bytes = &bytes[start..end],
         Cow::Owned(bytes) => {
@@ -122,21 +122,24 @@ fn unwrapped(mut text: Cow<'_, [u8]>) -> Cow<'_, [u8]> {
             bytes.drain(..start);
         }
     }
-    let is_end = |byte: &u8| *byte == b'\n';
-    let first = text.trim_ascii_start().split(is_end).next();
+    let is_newline = |byte: &u8| *byte == b'\n';
+    let first = text.trim_ascii_start().split(is_newline).next();
     if first.is_some_and(is_fence) {
-        let fences = text.to_mut().split_mut(is_end).filter(|it| is_fence(it));
+        let fences = text
+            .to_mut()
+            .split_mut(is_newline)
+            .filter(|line| is_fence(line));
         fences.for_each(|line| line.fill(b' '));
     }
     text
 }
 
-/// Whether a line has the marks of a fence, and at most the name of a language.
+/// Whether a line is a Markdown code fence, with at most the name of a language.
 fn is_fence(line: &[u8]) -> bool {
     let line = line.trim_ascii();
     let marks = line.iter().take_while(|byte| b"`~".contains(byte)).count();
-    let is_of_name = |byte: &u8| byte.is_ascii_alphanumeric() || b"{}.-_+".contains(byte);
-    marks >= 3 && line[marks..].trim_ascii().iter().all(is_of_name)
+    let is_name_byte = |byte: &u8| byte.is_ascii_alphanumeric() || b"{}.-_+".contains(byte);
+    marks >= 3 && line[marks..].trim_ascii().iter().all(is_name_byte)
 }
 
 #[cfg(test)]

@@ -1,19 +1,19 @@
-//! Files that are no text, recognised by their first bytes.
+//! Recognises binary file formats by their magic bytes, so that an error can say what a file is.
 
-/// A kind of file that is no text.
+/// A file format that is not plain text.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct NoText {
-    /// What it is, as "a ZIP file".
+    /// The name for a message, such as "a ZIP file".
     pub kind: &'static str,
-    /// Whether it is packed: there may be a text in it.
+    /// Whether the format is an archive or compressed, so that there may be a text in it.
     pub is_packed: bool,
 }
 
 /// The first bytes of a gzip file.
 pub const GZIP: &[u8] = b"\x1f\x8b";
 
-/// Such kinds, by their first bytes.
-const KINDS: [(&[u8], &str, bool); 16] = [
+/// The magic bytes, the name, and `is_packed`.
+const FORMATS: [(&[u8], &str, bool); 16] = [
     (b"PK\x03\x04", "a ZIP file", true),
     (GZIP, "a gzip file", true),
     (b"\x28\xb5\x2f\xfd", "a zstd file", true),
@@ -35,22 +35,26 @@ const KINDS: [(&[u8], &str, bool); 16] = [
 const WORKBOOK: &str = "an Excel workbook or another office document";
 
 /// Names that are near the beginning of a ZIP file if it is an office document.
-const OFFICE: [&[u8]; 4] = [b"[Content_Types]", b"mimetype", b"docProps/", b"_rels/"];
+const OFFICE_ENTRY_NAMES: [&[u8]; 4] = [b"[Content_Types]", b"mimetype", b"docProps/", b"_rels/"];
 
-/// The kind of a file that is no text; `None` if it may be a text.
-pub(crate) fn no_text(bytes: &[u8]) -> Option<NoText> {
-    let (first, kind, is_packed) = KINDS.iter().find(|(first, ..)| bytes.starts_with(first))?;
+/// Returns `None` if the file may be a text.
+pub(crate) fn detect_binary(bytes: &[u8]) -> Option<NoText> {
+    let (magic, kind, is_packed) = FORMATS
+        .iter()
+        .find(|(magic, ..)| bytes.starts_with(magic))?;
     let start = &bytes[..bytes.len().min(100)];
-    let has = |name: &&[u8]| start.windows(name.len()).any(|part| part == *name);
-    Some(if first.starts_with(b"PK") && OFFICE.iter().any(has) {
-        NoText {
-            kind: WORKBOOK,
-            is_packed: false,
-        }
-    } else {
-        NoText {
-            kind,
-            is_packed: *is_packed,
-        }
-    })
+    let is_near_start = |name: &&[u8]| start.windows(name.len()).any(|part| part == *name);
+    Some(
+        if magic.starts_with(b"PK") && OFFICE_ENTRY_NAMES.iter().any(is_near_start) {
+            NoText {
+                kind: WORKBOOK,
+                is_packed: false,
+            }
+        } else {
+            NoText {
+                kind,
+                is_packed: *is_packed,
+            }
+        },
+    )
 }

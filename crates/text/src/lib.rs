@@ -1,10 +1,11 @@
-//! Rules for text that every other crate shares. It knows nothing about replication.
+//! Text utilities that the other crates share: translation, formatting, escaping, and parsing of files and URLs.
+//! This crate knows nothing about replication.
 //!
 //! Numbers are printed from integers, so that they read the same on every machine and the page needs no code for floats.
 
 #![forbid(unsafe_code)]
 
-// The macros name this crate as its users do.
+// The macros expand to `::text::…`, also within this crate.
 extern crate self as text;
 
 pub mod address;

@@ -1,25 +1,30 @@
-//! Numbers as people write them.
+//! Formats numbers for people, without floating point.
 
 use std::fmt::{Display, from_fn};
 
-/// `parts / of` without the zeros at its end: "1.5", "20". `of` is a power of ten.
-pub fn decimal(mut parts: u64, mut of: u64) -> impl Display {
-    while of > 1 && parts.is_multiple_of(10) {
-        parts /= 10;
-        of /= 10;
+/// Formats a fraction without trailing zeros: "1.5", "20". The denominator is a power of ten.
+pub fn decimal(mut numerator: u64, mut denominator: u64) -> impl Display {
+    while denominator > 1 && numerator.is_multiple_of(10) {
+        numerator /= 10;
+        denominator /= 10;
     }
-    from_fn(move |f| match of.ilog10() as usize {
-        0 => write!(f, "{parts}"),
-        places => write!(f, "{}.{:0places$}", parts / of, parts % of),
+    from_fn(move |f| match denominator.ilog10() as usize {
+        0 => write!(f, "{parts}", parts = numerator),
+        places => write!(
+            f,
+            "{}.{:0places$}",
+            numerator / denominator,
+            numerator % denominator
+        ),
     })
 }
 
-/// Parts in a million as a percentage: "0.5 %".
+/// Formats parts per million as a percentage: "0.5 %".
 pub fn percent(ppm: u64) -> String {
     format!("{} %", decimal(ppm, 10_000))
 }
 
-/// With a mark between the thousands: "2,000,000".
+/// Formats a number with thousands separators: "2,000,000".
 pub fn grouped(number: u64) -> String {
     match number {
         0..1_000 => number.to_string(),

@@ -1,26 +1,26 @@
-//! Lists and names, made to fit into a sentence.
+//! Joins lists in English, and shortens long names. For translated lists, see [`crate::language::listed`].
 
 /// "A", "A and B", "A, B and C".
 pub fn listed<T: AsRef<str>>(items: &[T]) -> String {
     match items {
         [] => String::new(),
         [only] => only.as_ref().to_owned(),
-        [most @ .., last] => {
-            let most: Vec<&str> = most.iter().map(AsRef::as_ref).collect();
-            format!("{} and {}", most.join(", "), last.as_ref())
+        [leading @ .., last] => {
+            let leading: Vec<&str> = leading.iter().map(AsRef::as_ref).collect();
+            format!("{} and {}", leading.join(", "), last.as_ref())
         }
     }
 }
 
-/// The text, without its middle if it is longer than this.
-pub fn cut(text: &str, chars: usize) -> String {
+/// Shortens a text to at most `max_chars` characters (but no fewer than 3), by replacing its middle with "…".
+pub fn cut(text: &str, max_chars: usize) -> String {
     let count = text.chars().count();
-    let chars = chars.max(3);
-    if count <= chars {
+    let max_chars = max_chars.max(3);
+    if count <= max_chars {
         return text.to_owned();
     }
-    let start = text.chars().take(chars / 2);
-    let end = text.chars().skip(count - (chars - 1) / 2);
+    let start = text.chars().take(max_chars / 2);
+    let end = text.chars().skip(count - (max_chars - 1) / 2);
     start.chain(['…']).chain(end).collect()
 }
 

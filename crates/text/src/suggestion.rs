@@ -1,11 +1,11 @@
-//! The name that somebody probably meant.
+//! "Did you mean …?" suggestions for a mistyped name.
 
-/// How many letters have to be added, dropped, replaced or swapped to turn one word into the other.
+/// The edit distance: how many letters have to be added, dropped, replaced or swapped to turn one word into the other.
 pub fn typos(one: &str, other: &str) -> usize {
     strsim::osa_distance(one, other)
 }
 
-/// The name that is most like `given`, if it is a typo away or has `given` in it.
+/// The name that is most like `given`, if it has at most one typo in three letters, or contains `given`.
 pub fn nearest<'a>(given: &str, names: &[&'a str]) -> Option<&'a str> {
     let given = given.trim_start_matches('-').to_lowercase();
     let length = given.chars().count();

@@ -1,4 +1,4 @@
-//! Times in words, from microseconds. Below one second, a moment and a duration read the same.
+//! Formats times, given in microseconds. Below one second, a moment and a duration read the same.
 
 use std::fmt::{Display, from_fn};
 

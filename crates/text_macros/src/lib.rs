@@ -1,97 +1,101 @@
-//! The macros that mark a text for translation. `text::language` shows how to use them.
+//! The macros `tr!`, `trn!` and `msg!`, which mark a text for translation. `text::language` shows how to use them.
 //!
-//! They are procedural, because only such a macro can capture the variables that a template names.
+//! They turn a literal into a *template*, in which each `{placeholder}` is a *hole*: a control character that encodes the
+//! index of its argument. They are procedural, because only such a macro can capture the variables that a literal names.
 
 use proc_macro::{Delimiter, Group, Ident, Literal, Span, TokenStream, TokenTree};
 
-/// The character that stands for the first argument in a template, and how many may follow: see `text::language::template`.
+/// The hole for the first argument, and the number of holes. Both must match `text::language::template`.
 const FIRST_HOLE: usize = 0x10;
 const HOLES_MAX: usize = 16;
 
-/// A text in the language in use: a `&'static str`, or a `String` if it has placeholders.
+/// Translates a literal. Gives a `&'static str`, or a `String` if it has placeholders.
 #[proc_macro]
-pub fn tr(input: TokenStream) -> TokenStream {
-    or_error(Call::read(input).and_then(|mut call| {
-        let text = call.literal()?;
-        let template = call.template(&text)?;
-        let arguments = call.arguments()?;
-        Ok(match (call.context, call.used.is_empty()) {
-            (None, true) => called("tr", [template]),
-            (Some(context), true) => called("tr_in", [context, template]),
-            (None, false) => called("filled", [template, arguments]),
-            (Some(context), false) => called("filled_in", [context, template, arguments]),
+pub fn tr(tokens: TokenStream) -> TokenStream {
+    or_compile_error(Input::parse(tokens).and_then(|mut input| {
+        let text = input.next_literal()?;
+        let template = input.template(&text)?;
+        let arguments = input.argument_slice()?;
+        Ok(match (input.context, input.used.is_empty()) {
+            (None, true) => language_call("tr", [template]),
+            (Some(context), true) => language_call("tr_in", [context, template]),
+            (None, false) => language_call("filled", [template, arguments]),
+            (Some(context), false) => language_call("filled_in", [context, template, arguments]),
         })
     }))
 }
 
-/// A text with a count, in the form that the language has for this count.
+/// Translates a text with a count: `trn!(count, "singular", "plural", …)`.
 #[proc_macro]
-pub fn trn(input: TokenStream) -> TokenStream {
-    or_error(Call::read(input).and_then(|mut call| {
-        let mut count = code("::text::language::Count::count");
-        count.extend([group(Delimiter::Parenthesis, call.next()?)]);
-        let (one, many) = (call.literal()?, call.literal()?);
-        let (one, many) = (call.template(&one)?, call.template(&many)?);
-        let arguments = call.arguments()?;
-        let context = call.context.unwrap_or_else(|| code("\"\""));
-        Ok(called("counted", [context, count, one, many, arguments]))
+pub fn trn(tokens: TokenStream) -> TokenStream {
+    or_compile_error(Input::parse(tokens).and_then(|mut input| {
+        let mut count = parse_tokens("::text::language::Count::count");
+        count.extend([group(Delimiter::Parenthesis, input.next_argument()?)]);
+        let (one, many) = (input.next_literal()?, input.next_literal()?);
+        let (one, many) = (input.template(&one)?, input.template(&many)?);
+        let arguments = input.argument_slice()?;
+        let context = input.context.unwrap_or_else(|| parse_tokens("\"\""));
+        Ok(language_call(
+            "counted",
+            [context, count, one, many, arguments],
+        ))
     }))
 }
 
 /// The English text itself, for a constant. It is translated where it is used.
 #[proc_macro]
-pub fn msg(input: TokenStream) -> TokenStream {
-    or_error(Call::read(input).and_then(|mut call| {
-        let text = call.literal()?;
-        call.arguments()?;
+pub fn msg(tokens: TokenStream) -> TokenStream {
+    or_compile_error(Input::parse(tokens).and_then(|mut input| {
+        let text = input.next_literal()?;
+        input.argument_slice()?;
         Ok(TokenTree::Literal(text).into())
     }))
 }
 
 /// The input of a macro.
-struct Call {
+struct Input {
     context: Option<TokenStream>,
-    /// What stands between the commas, and has not been read.
-    rest: Vec<Vec<TokenTree>>,
-    /// The arguments of the templates so far, each with its name or its position.
+    /// The comma-separated arguments that have not been consumed yet.
+    unread: Vec<Vec<TokenTree>>,
+    /// The arguments that placeholders have used so far, each with its name or its position.
     used: Vec<(String, TokenStream)>,
 }
 
-impl Call {
-    fn read(input: TokenStream) -> Result<Call, String> {
+impl Input {
+    fn parse(input: TokenStream) -> Result<Input, String> {
         let tokens = Vec::from_iter(input);
-        let parts = tokens.split(|token| is_mark(token, ','));
-        let mut call = Call {
+        let parts = tokens.split(|token| is_punct(token, ','));
+        let mut parsed = Input {
             context: None,
-            rest: Vec::from_iter(parts.filter(|part| !part.is_empty()).map(<[_]>::to_vec)),
+            unread: Vec::from_iter(parts.filter(|part| !part.is_empty()).map(<[_]>::to_vec)),
             used: Vec::new(),
         };
-        if let Some([word, colon, context]) = call.rest.first().map(Vec::as_slice)
-            && word.to_string() == "context"
-            && is_mark(colon, ':')
+        if let Some([keyword, colon, context]) = parsed.unread.first().map(Vec::as_slice)
+            && keyword.to_string() == "context"
+            && is_punct(colon, ':')
         {
-            call.context = Some(context.clone().into());
-            call.next()?;
+            parsed.context = Some(context.clone().into());
+            parsed.next_argument()?;
         }
-        Ok(call)
+        Ok(parsed)
     }
 
-    fn next(&mut self) -> Result<TokenStream, String> {
-        if self.rest.is_empty() {
+    fn next_argument(&mut self) -> Result<TokenStream, String> {
+        if self.unread.is_empty() {
             Err("an argument is missing".to_owned())
         } else {
-            Ok(self.rest.remove(0).into_iter().collect())
+            Ok(self.unread.remove(0).into_iter().collect())
         }
     }
 
-    fn literal(&mut self) -> Result<Literal, String> {
-        match &Vec::from_iter(self.next()?)[..] {
+    fn next_literal(&mut self) -> Result<Literal, String> {
+        match &Vec::from_iter(self.next_argument()?)[..] {
             [TokenTree::Literal(text)] if text.to_string().starts_with('"') => Ok(text.clone()),
             _ => Err("the text must be a plain string literal".to_owned()),
         }
     }
 
-    /// The literal with a hole for each placeholder. So the program has no names of variables in it.
+    /// Replaces each placeholder with a hole, so that the binary contains no names of variables.
     fn template(&mut self, text: &Literal) -> Result<TokenStream, String> {
         let source = text.to_string();
         let (mut template, mut rest, mut unnamed) = (String::new(), &source[..], 0);
@@ -99,6 +103,7 @@ impl Call {
             let (name, after) = after.split_once('}').ok_or("a placeholder has no end")?;
             template += before;
             rest = after;
+            // The braces of an escape such as `\u{a0}` are not a placeholder.
             if before.ends_with("\\u") {
                 template += &format!("{{{name}}}");
                 continue;
@@ -108,77 +113,83 @@ impl Call {
                 "" => unnamed.to_string(),
                 name => name.to_owned(),
             };
-            let known = self.used.iter().position(|(each, _)| *each == key);
-            let place = known.unwrap_or(self.used.len());
-            if known.is_none() {
-                let argument = self.take(name, text.span())?;
+            let existing = self.used.iter().position(|(used_key, _)| *used_key == key);
+            let index = existing.unwrap_or(self.used.len());
+            if existing.is_none() {
+                let argument = self.take_argument(name, text.span())?;
                 self.used.push((key, argument));
             }
-            if place >= HOLES_MAX {
+            if index >= HOLES_MAX {
                 return Err(format!("a text has at most {HOLES_MAX} arguments"));
             }
-            template += &format!("\\x{:02x}", FIRST_HOLE + place);
+            template += &format!("\\x{:02x}", FIRST_HOLE + index);
         }
-        Ok(code(&(template + rest)))
+        Ok(parse_tokens(&(template + rest)))
     }
 
     /// The argument for a placeholder: the next one without a name, the one with this name, or the variable.
-    fn take(&mut self, name: &str, span: Span) -> Result<TokenStream, String> {
+    fn take_argument(&mut self, name: &str, span: Span) -> Result<TokenStream, String> {
         if name.is_empty() {
-            return self.next();
+            return self.next_argument();
         }
-        let is_word = |letter: char| letter == '_' || letter.is_ascii_alphanumeric();
-        if !name.chars().all(is_word) || name.starts_with(|first: char| first.is_ascii_digit()) {
+        let is_identifier_char = |letter: char| letter == '_' || letter.is_ascii_alphanumeric();
+        if !name.chars().all(is_identifier_char)
+            || name.starts_with(|first: char| first.is_ascii_digit())
+        {
             return Err(format!(
                 "only {{}} and {{name}} are allowed, not {{{name}}}"
             ));
         }
-        let is_named = |part: &Vec<TokenTree>| matches!(&part[..], [word, equals, ..] if word.to_string() == name && is_mark(equals, '='));
-        Ok(match self.rest.iter().position(is_named) {
-            Some(place) => self.rest.remove(place).into_iter().skip(2).collect(),
+        let is_named = |part: &Vec<TokenTree>| matches!(&part[..], [word, equals, ..] if word.to_string() == name && is_punct(equals, '='));
+        Ok(match self.unread.iter().position(is_named) {
+            Some(index) => self.unread.remove(index).into_iter().skip(2).collect(),
             None => TokenTree::Ident(Ident::new(name, span)).into(),
         })
     }
 
     /// `&[&(a), &(b)]`.
-    fn arguments(&self) -> Result<TokenStream, String> {
-        if let Some(unused) = self.rest.first() {
+    fn argument_slice(&self) -> Result<TokenStream, String> {
+        if let Some(unused) = self.unread.first() {
             let unused = TokenStream::from_iter(unused.clone());
             return Err(format!("no placeholder takes the argument `{unused}`"));
         }
-        let each = self.used.iter().map(|(_, argument)| {
-            let mut borrowed = code("&");
+        let references = self.used.iter().map(|(_, argument)| {
+            let mut borrowed = parse_tokens("&");
             borrowed.extend([group(Delimiter::Parenthesis, argument.clone())]);
             borrowed
         });
-        let mut slice = code("&");
-        slice.extend([group(Delimiter::Bracket, with_commas(each))]);
+        let mut slice = parse_tokens("&");
+        slice.extend([group(Delimiter::Bracket, with_commas(references))]);
         Ok(slice)
     }
 }
 
-fn called<const N: usize>(function: &str, arguments: [TokenStream; N]) -> TokenStream {
-    let mut call = code(&format!("::text::language::{function}"));
+/// A call of a function of `text::language`.
+fn language_call<const N: usize>(function: &str, arguments: [TokenStream; N]) -> TokenStream {
+    let mut call = parse_tokens(&format!("::text::language::{function}"));
     call.extend([group(Delimiter::Parenthesis, with_commas(arguments))]);
     call
 }
 
-fn with_commas(all: impl IntoIterator<Item = TokenStream>) -> TokenStream {
-    all.into_iter().flat_map(|each| [each, code(",")]).collect()
+fn with_commas(items: impl IntoIterator<Item = TokenStream>) -> TokenStream {
+    items
+        .into_iter()
+        .flat_map(|item| [item, parse_tokens(",")])
+        .collect()
 }
 
 fn group(delimiter: Delimiter, inside: TokenStream) -> TokenTree {
     TokenTree::Group(Group::new(delimiter, inside))
 }
 
-fn is_mark(token: &TokenTree, mark: char) -> bool {
-    matches!(token, TokenTree::Punct(found) if found.as_char() == mark)
+fn is_punct(token: &TokenTree, punct: char) -> bool {
+    matches!(token, TokenTree::Punct(found) if found.as_char() == punct)
 }
 
-fn code(source: &str) -> TokenStream {
+fn parse_tokens(source: &str) -> TokenStream {
     source.parse().expect("the macros write only Rust")
 }
 
-fn or_error(made: Result<TokenStream, String>) -> TokenStream {
-    made.unwrap_or_else(|why| code(&format!("compile_error!({why:?})")))
+fn or_compile_error(expansion: Result<TokenStream, String>) -> TokenStream {
+    expansion.unwrap_or_else(|why| parse_tokens(&format!("compile_error!({why:?})")))
 }

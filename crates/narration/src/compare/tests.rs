@@ -2,10 +2,13 @@ use std::sync::Arc;
 
 use replication::fixes::variants;
 use replication::primitives::time::SimTime;
-use replication::run;
+use replication::run::{self, Run};
 use replication::scenario::Scenario;
+use replication::trace::Kind;
 
+use super::divergence::to_clause;
 use super::*;
+use crate::NarrationIndex;
 
 struct Known {
     run: Box<dyn Run>,
@@ -156,10 +159,10 @@ fn what_came_of_two_runs_is_what_each_of_them_gave() {
 
 #[test]
 fn within_a_sentence_names_keep_their_capitals() {
-    assert_eq!(clause("The message was lost."), "the message was lost");
-    assert_eq!(clause("Nobody leads any more."), "nobody leads any more");
-    assert_eq!(clause("L says “done” for #1."), "L says “done” for #1");
-    assert_eq!(clause("Alice reads."), "Alice reads");
+    assert_eq!(to_clause("The message was lost."), "the message was lost");
+    assert_eq!(to_clause("Nobody leads any more."), "nobody leads any more");
+    assert_eq!(to_clause("L says “done” for #1."), "L says “done” for #1");
+    assert_eq!(to_clause("Alice reads."), "Alice reads");
 }
 
 #[test]

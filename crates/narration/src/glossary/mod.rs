@@ -1,4 +1,6 @@
-//! The terms of the field: what each means, where a text uses one, and which ones a search finds.
+//! The glossary of replication terms: their definitions, the search, and finding the terms that a text uses.
+//!
+//! This file does the last of these, so that the page can link each term to its definition.
 
 mod search;
 mod spelling;
@@ -11,43 +13,42 @@ pub use search::FoundTerms;
 pub use terms::{TERMS, Term};
 
 impl Term {
-    /// The term with this address.
+    /// Returns the term with this `id`.
     pub fn find(id: &str) -> Option<&'static Term> {
         TERMS.iter().find(|term| term.id == id)
     }
 
-    /// Its name in the language in use.
+    /// The term's name in the current language.
     pub fn shown_name(&self) -> &'static str {
         text::language::tr_in("term", self.name)
     }
 
-    /// All words that lead to it, except its name.
+    /// The synonyms and the related words.
     pub fn other_words(&self) -> impl Iterator<Item = &'static str> {
         self.synonyms.iter().chain(self.found_by).copied()
     }
 
-    fn words(&self) -> impl Iterator<Item = &'static str> {
+    fn all_words(&self) -> impl Iterator<Item = &'static str> {
         std::iter::once(self.name).chain(self.other_words())
     }
 }
 
-/// A piece of a text: a word for a term, or the text between such words.
+/// A piece of a text: a mention of a term, or the text between mentions.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct TextPiece<'a> {
     /// The text as it is written.
     pub text: &'a str,
-    /// The term that it is a word for, if any.
+    /// The term that the piece mentions, if any.
     pub term: Option<&'static Term>,
 }
 
-/// Splits a text into pieces. It marks only the first use of each term, and no term that the text `before` has
-/// already used. If several words begin at one place, the longest counts. In another language than English, a term is
-/// found by its translated name.
+/// Splits `text` into pieces, marking the first mention of each term that the preceding text `before` has not mentioned.
+/// If several words begin at one position, the longest counts. In a translated text, terms are found by their translated names.
 pub fn marked_after<'a>(before: &str, text: &'a str) -> Vec<TextPiece<'a>> {
-    let names = is_translating().then(translated::TermNames::in_use);
-    let mut met = Vec::new();
-    mark(before, names.as_ref(), &mut met);
-    mark(text, names.as_ref(), &mut met)
+    let names = is_translating().then(translated::TermNames::in_current_language);
+    let mut mentioned = Vec::new();
+    split_at_terms(before, names.as_ref(), &mut mentioned);
+    split_at_terms(text, names.as_ref(), &mut mentioned)
 }
 
 /// Whether a letter is of a script without spaces between its words: Thai, Lao, Burmese, Khmer, Japanese or Chinese.
@@ -55,58 +56,53 @@ pub fn is_unspaced(letter: char) -> bool {
     matches!(letter, '\u{e00}'..='\u{eff}' | '\u{1000}'..='\u{109f}' | '\u{1780}'..='\u{17ff}' | '\u{3040}'..='\u{9fff}')
 }
 
-fn mark<'a>(
+/// Marks the terms that are not yet in `mentioned`, and adds them there. `names` is `None` for English.
+fn split_at_terms<'a>(
     text: &'a str,
     names: Option<&translated::TermNames>,
-    met: &mut Vec<&'static Term>,
+    mentioned: &mut Vec<&'static Term>,
 ) -> Vec<TextPiece<'a>> {
     let mut pieces = Vec::new();
-    let (mut plain, mut at) = (0, 0);
-    while at < text.len() {
-        let found = match names {
-            _ if is_inside_word(text, at) => None,
-            Some(names) => names.longest_at(&text[at..]),
-            None => word_at(&text[at..]),
-        };
-        match found {
-            Some((length, term)) => {
-                if !met.contains(&term) {
-                    met.push(term);
-                    pieces.push(TextPiece {
-                        text: &text[plain..at],
-                        term: None,
-                    });
-                    pieces.push(TextPiece {
-                        text: &text[at..at + length],
-                        term: Some(term),
-                    });
-                    plain = at + length;
-                }
-                at += length;
-            }
-            None => at += text[at..].chars().next().map_or(1, char::len_utf8),
+    let mut push = |text: &'a str, term| {
+        if !text.is_empty() {
+            pieces.push(TextPiece { text, term });
         }
+    };
+    let (mut unmarked_start, mut offset) = (0, 0);
+    while let Some(character) = text[offset..].chars().next() {
+        let found = match names {
+            _ if is_inside_word(text, offset) => None,
+            Some(names) => names.longest_at(&text[offset..]),
+            None => english_term_at(&text[offset..]),
+        };
+        let Some((length, term)) = found else {
+            offset += character.len_utf8();
+            continue;
+        };
+        if !mentioned.contains(&term) {
+            mentioned.push(term);
+            push(&text[unmarked_start..offset], None);
+            push(&text[offset..offset + length], Some(term));
+            unmarked_start = offset + length;
+        }
+        offset += length;
     }
-    pieces.push(TextPiece {
-        text: &text[plain..],
-        term: None,
-    });
-    pieces.retain(|piece| !piece.text.is_empty());
+    push(&text[unmarked_start..], None);
     pieces
 }
 
-/// The term at the start of a text, by its longest word, and the length of that word in bytes.
-fn word_at(text: &str) -> Option<(usize, &'static Term)> {
-    let words = TERMS
+/// The longest word for a term at the start of `text`: its length in bytes, and the term.
+fn english_term_at(text: &str) -> Option<(usize, &'static Term)> {
+    TERMS
         .iter()
-        .flat_map(|term| term.words().map(move |word| (word, term)));
-    let here = words.filter(|(word, _)| begins_with(text, word));
-    here.map(|(word, term)| (word.len(), term))
+        .flat_map(|term| term.all_words().map(move |word| (word, term)))
+        .filter(|(word, _)| starts_with_word(text, word))
+        .map(|(word, term)| (word.len(), term))
         .max_by_key(|(length, _)| *length)
 }
 
 /// Whether a text begins with a whole word. A single letter must be in the same case.
-fn begins_with(text: &str, word: &str) -> bool {
+fn starts_with_word(text: &str, word: &str) -> bool {
     let Some(head) = text.get(..word.len()) else {
         return false;
     };
@@ -114,14 +110,14 @@ fn begins_with(text: &str, word: &str) -> bool {
         1 => head == word,
         _ => head.eq_ignore_ascii_case(word),
     };
-    same && !text[word.len()..].starts_with(is_of_word)
+    same && !text[word.len()..].starts_with(is_word_char)
 }
 
-fn is_inside_word(text: &str, at: usize) -> bool {
-    text[..at].ends_with(is_of_word) && text[at..].starts_with(is_of_word)
+fn is_inside_word(text: &str, offset: usize) -> bool {
+    text[..offset].ends_with(is_word_char) && text[offset..].starts_with(is_word_char)
 }
 
-fn is_of_word(character: char) -> bool {
+fn is_word_char(character: char) -> bool {
     !is_unspaced(character) && (character.is_alphanumeric() || character == '_')
 }
 
@@ -229,7 +225,7 @@ mod tests {
         assert!(TERMS.is_sorted_by_key(order), "by name");
         let mut words: Vec<String> = TERMS
             .iter()
-            .flat_map(|term| term.words())
+            .flat_map(|term| term.all_words())
             .map(str::to_lowercase)
             .collect();
         words.sort_unstable();

@@ -1,75 +1,82 @@
-//! The search in the glossary. Case, hyphens, quotes, accents and plurals make no difference to it.
+//! Searches the glossary. Case, hyphens, quotes, accents and plurals make no difference.
 
 use text::language::is_translating;
 use text::{tr, trn};
 
-use super::spelling::{key, plain, stems};
+use super::spelling::{fold_letter, key, stems};
 use super::{TERMS, Term};
 
-/// What a search finds.
+/// The result of a search.
 #[derive(Debug, PartialEq, Eq)]
 pub struct FoundTerms {
-    /// The term that has exactly the word that was asked for.
+    /// The term that has exactly the query as its name or as an alias.
     pub answer: Option<&'static Term>,
-    /// The other terms that have it: first in their name, then in their other words, and last in their definition.
+    /// The other matches: first those in the name, then those in an alias, and last those in the definition.
     pub others: Vec<&'static Term>,
 }
 
 impl Term {
-    /// The term that has exactly this word as its name, as a synonym, or among the words that lead to it.
+    /// Returns the term that has exactly this word as its name, as a synonym, or as a related word.
     pub fn called(word: &str) -> Option<&'static Term> {
-        let word = key(word);
-        let is_it = |own: &str| key(own) == word;
-        TERMS.iter().find(|term| term.words().any(is_it))
+        let wanted = key(word);
+        TERMS
+            .iter()
+            .find(|term| term.all_words().any(|word| key(word) == wanted))
     }
 }
 
 impl FoundTerms {
-    /// Searches in English, and in the language in use. A query without words finds all terms, in the order of their shown names.
+    /// Searches in English and in the current language. A query without words finds all terms, sorted by translated name.
     pub fn of(query: &str) -> Self {
         let mut all = Vec::from_iter(TERMS);
         if is_translating() {
-            all.sort_by_cached_key(|term| String::from_iter(term.shown_name().chars().map(plain)));
+            all.sort_by_cached_key(|term| {
+                String::from_iter(term.shown_name().chars().map(fold_letter))
+            });
         }
-        let asked = stems(query);
-        if asked.is_empty() {
-            let (answer, others) = (None, all);
-            return FoundTerms { answer, others };
+        let query_stems = stems(query);
+        if query_stems.is_empty() {
+            return FoundTerms {
+                answer: None,
+                others: all,
+            };
         }
-
-        let is_shown_so = |term: &&Term| key(term.shown_name()) == asked.concat();
-        let answer = Term::called(query).or_else(|| TERMS.iter().find(is_shown_so));
-        // Without an answer, the visitor may not have typed the whole word yet. Chinese has no spaces between its words.
-        let fits = |word: &str, asked: &str| {
-            if asked.is_ascii() {
-                word == asked || answer.is_none() && word.starts_with(asked)
+        let has_translated_name = |term: &&Term| key(term.shown_name()) == query_stems.concat();
+        let exact_match = Term::called(query).or_else(|| TERMS.iter().find(has_translated_name));
+        let stem_matches = |stem: &str, wanted: &str| {
+            if wanted.is_ascii() {
+                // Without an exact match, the visitor may not have typed the whole word yet.
+                stem == wanted || exact_match.is_none() && stem.starts_with(wanted)
             } else {
-                word.contains(asked)
+                // Chinese has no spaces between its words.
+                stem.contains(wanted)
             }
         };
-        let has = |text: &str| {
-            let words = stems(text);
-            let mut asked = asked.iter();
-            asked.all(|asked| words.iter().any(|word| fits(word, asked)))
+        let has_query = |text: &str| {
+            let text_stems = stems(text);
+            (query_stems.iter())
+                .all(|wanted| text_stems.iter().any(|stem| stem_matches(stem, wanted)))
         };
-        let ranked = |term: &'static Term| {
-            let places = [
-                has(term.name) || has(term.shown_name()),
-                term.other_words().any(has),
-                has(&format!("{} {}", term.name, term.means))
-                    || is_translating()
-                        && has(&format!("{} {}", term.shown_name(), tr(term.means))),
-            ];
-            Some((places.iter().position(|has| *has)?, term))
-        };
-        let others = all.into_iter().filter(|term| Some(*term) != answer);
-        let found = Vec::from_iter(others.filter_map(ranked));
-        let of_rank = |rank| found.iter().filter(move |(own, _)| *own == rank);
-        let others = (0..3).flat_map(of_rank).map(|(_, term)| *term).collect();
-        FoundTerms { answer, others }
+        let (mut in_name, mut in_alias, mut in_definition) = (Vec::new(), Vec::new(), Vec::new());
+        for term in all.into_iter().filter(|term| Some(*term) != exact_match) {
+            if has_query(term.name) || has_query(term.shown_name()) {
+                in_name.push(term);
+            } else if term.other_words().any(has_query) {
+                in_alias.push(term);
+            } else if has_query(&format!("{} {}", term.name, term.means))
+                || is_translating()
+                    && has_query(&format!("{} {}", term.shown_name(), tr(term.means)))
+            {
+                in_definition.push(term);
+            }
+        }
+        FoundTerms {
+            answer: exact_match,
+            others: [in_name, in_alias, in_definition].concat(),
+        }
     }
 
-    /// How many terms were found, as a sentence.
+    /// Says in a sentence how many terms were found.
     pub fn said(&self) -> String {
         match self.others.len() + usize::from(self.answer.is_some()) {
             0 => tr!("No entry has this word. Try a shorter word, or another one.").to_owned(),
@@ -94,7 +101,7 @@ mod tests {
     #[test]
     fn each_word_of_a_term_calls_that_term() {
         for term in TERMS {
-            for word in term.words() {
+            for word in term.all_words() {
                 assert_eq!(Term::called(word), Some(term), "{word}");
             }
         }

@@ -1,14 +1,16 @@
-//! Which spellings are the same word. `xtask` includes this file for the lessons, so it uses nothing of this crate.
+//! Normalises spellings, so that "Read-Repairs" matches "read repair".
+//!
+//! `xtask` includes this file by its path, so it must use nothing of this crate.
 
-/// What all spellings of a term have in common. It has only letters and digits.
+/// The lookup key that all spellings of a term share: its [`stems`], joined.
 pub fn key(term: &str) -> String {
     stems(term).concat()
 }
 
-/// The words of a text, in small letters and in the singular.
+/// The words of a text, in lowercase and in the singular.
 pub fn stems(text: &str) -> Vec<String> {
     let letters = text.chars().filter(|letter| !['\'', '’'].contains(letter));
-    let text = String::from_iter(letters.map(plain));
+    let text = String::from_iter(letters.map(fold_letter));
     let words = text.split(|letter: char| !letter.is_alphanumeric());
     let singular = |word: &str| match (word.strip_suffix("ies"), word.strip_suffix('s')) {
         (Some(stem), _) if stem.len() > 1 => format!("{stem}y"),
@@ -21,8 +23,8 @@ pub fn stems(text: &str) -> Vec<String> {
         .collect()
 }
 
-/// A letter as a small one, and without a Spanish accent.
-pub fn plain(letter: char) -> char {
+/// Converts an ASCII letter or an accented Spanish vowel to lowercase without an accent.
+pub fn fold_letter(letter: char) -> char {
     match letter {
         'á' | 'Á' => 'a',
         'é' | 'É' => 'e',

@@ -1,38 +1,39 @@
-//! The terms of the field, as this page uses them.
+//! The glossary's entries: replication terms with their definitions.
 
 use replication::promise::{GlossaryEntry, Promise};
 use text::msg;
 
-/// A term of the field.
+/// An entry of the glossary.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Term {
-    /// Its address in the glossary.
+    /// The term's identifier in URLs.
     pub id: &'static str,
-    /// Its name, in English. See [`Term::shown_name`].
+    /// The English name. See [`Term::shown_name`].
     pub name: &'static str,
     /// Other names for the same thing. The glossary prints them.
     pub synonyms: &'static [&'static str],
-    /// Words that only lead to it: other forms of its name, and narrower, wider, opposite or related terms.
+    /// Words that only lead to the term: other forms of its name, and narrower, wider, opposite or related terms.
     pub found_by: &'static [&'static str],
-    /// What it means, in a sentence or two. It is translated where it is shown.
+    /// The English definition, in a sentence or two. It is translated where it is shown.
     pub means: &'static str,
 }
 
-/// All of them, by name: those below, and the term that each promise declares.
+/// All terms, sorted by name: those of this file, and the term that each promise (guarantee) declares.
 pub const TERMS: &[Term] = &{
-    let mut terms = [OTHERS[0]; OTHERS.len() + Promise::COUNT];
-    let mut known = 0;
-    while known < terms.len() {
-        let term = match known.checked_sub(OTHERS.len()) {
-            None => OTHERS[known],
-            Some(number) => {
+    // An insertion sort at compile time.
+    let mut terms = [GENERAL_TERMS[0]; GENERAL_TERMS.len() + Promise::COUNT];
+    let mut sorted_count = 0;
+    while sorted_count < terms.len() {
+        let term = match sorted_count.checked_sub(GENERAL_TERMS.len()) {
+            None => GENERAL_TERMS[sorted_count],
+            Some(promise_index) => {
                 let GlossaryEntry {
                     id,
                     name,
                     also,
                     means,
                     ..
-                } = Promise::ALL[number].term();
+                } = Promise::ALL[promise_index].term();
                 Term {
                     id,
                     name,
@@ -42,27 +43,28 @@ pub const TERMS: &[Term] = &{
                 }
             }
         };
-        let mut place = known;
-        while place > 0 && is_before(term.name.as_bytes(), terms[place - 1].name.as_bytes()) {
-            terms[place] = terms[place - 1];
-            place -= 1;
+        let mut index = sorted_count;
+        while index > 0 && sorts_before(term.name.as_bytes(), terms[index - 1].name.as_bytes()) {
+            terms[index] = terms[index - 1];
+            index -= 1;
         }
-        terms[place] = term;
-        known += 1;
+        terms[index] = term;
+        sorted_count += 1;
     }
     terms
 };
 
-const fn is_before(one: &[u8], other: &[u8]) -> bool {
-    match (one, other) {
-        ([a, one @ ..], [b, other @ ..]) if a.eq_ignore_ascii_case(b) => is_before(one, other),
+/// Alphabetical order, ignoring ASCII case.
+const fn sorts_before(left: &[u8], right: &[u8]) -> bool {
+    match (left, right) {
+        ([a, left @ ..], [b, right @ ..]) if a.eq_ignore_ascii_case(b) => sorts_before(left, right),
         ([a, ..], [b, ..]) => a.to_ascii_lowercase() < b.to_ascii_lowercase(),
-        _ => !other.is_empty(),
+        _ => !right.is_empty(),
     }
 }
 
-/// The terms that are no promises.
-const OTHERS: &[Term] = &[
+/// The terms that are not promises.
+const GENERAL_TERMS: &[Term] = &[
     Term {
         id: "acknowledged",
         name: msg!(context: "term", "acknowledged"),

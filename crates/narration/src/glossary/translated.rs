@@ -1,62 +1,62 @@
-//! Finds the terms in a translated text, by the names that the catalogue gives them.
+//! Finds glossary terms in a translated text, by their translated names.
 
-use super::spelling::plain;
+use super::spelling::fold_letter;
 use super::{TERMS, Term, is_inside_word};
 
-/// The names of the terms in one language. They are looked up once for a text, and not at each of its letters.
-pub struct TermNames(Vec<Name>);
+/// The names of all terms in one language. They are looked up once for a text, rather than at each position.
+pub(super) struct TermNames(Vec<Name>);
 
 struct Name {
-    /// Its first letter, as a small one. That rules out most names quickly.
+    /// The first letter in lowercase, which rules out most names quickly.
     initial: Option<char>,
-    shown: &'static str,
+    translated: &'static str,
     term: &'static Term,
 }
 
 impl TermNames {
-    /// Those of the language in use.
-    pub fn in_use() -> Self {
+    pub fn in_current_language() -> Self {
         let name = |term: &'static Term| {
-            let shown = term.shown_name();
-            let initial = shown.chars().next().map(small);
+            let translated = term.shown_name();
+            let initial = translated.chars().next().map(lowercase);
             Name {
                 initial,
-                shown,
+                translated,
                 term,
             }
         };
         Self(TERMS.iter().map(name).collect())
     }
 
-    /// The term with the longest name at the start of a text, and how many bytes it takes there.
+    /// The longest name at the start of `text`: the length of the match in bytes, and the term.
     pub fn longest_at(&self, text: &str) -> Option<(usize, &'static Term)> {
-        let initial = small(text.chars().next()?);
+        let initial = lowercase(text.chars().next()?);
         let names = self.0.iter().filter(|name| name.initial == Some(initial));
-        let found = names.filter_map(|name| Some((name_length(text, name.shown)?, name.term)));
+        let found =
+            names.filter_map(|name| Some((match_length(text, name.translated)?, name.term)));
         found.max_by_key(|(length, _)| *length)
     }
 }
 
-/// The length of a name at the start of a text. Each word may be a plural, but a single letter must be as it is.
-fn name_length(text: &str, name: &str) -> Option<usize> {
+/// The length in bytes of `name` at the start of `text`. Each word may be a plural, but a single letter must match exactly.
+fn match_length(text: &str, name: &str) -> Option<usize> {
     if name.len() == 1 {
         return (text.starts_with(name) && !is_inside_word(text, 1)).then_some(1);
     }
     let mut rest = text;
     for word in name.split(' ') {
-        rest = after_word(rest.strip_prefix(' ').unwrap_or(rest), word)?;
+        rest = strip_word(rest.strip_prefix(' ').unwrap_or(rest), word)?;
     }
     Some(text.len() - rest.len()).filter(|length| *length > 0)
 }
 
-/// The rest of a text that begins with a whole word, or with its plural in “s” or “es”.
-fn after_word<'a>(text: &'a str, word: &str) -> Option<&'a str> {
+/// The rest of `text`, if it begins with the whole `word` or with its plural in “s” or “es”.
+fn strip_word<'a>(text: &'a str, word: &str) -> Option<&'a str> {
     let mut endings: &[&str] = &["", "s", "es"];
     let mut letters = text.chars();
-    for wanted in word.chars().map(small) {
-        let written = small(letters.next()?);
+    for wanted in word.chars().map(lowercase) {
+        let written = lowercase(letters.next()?);
         if written != wanted {
-            if written != plain(wanted) {
+            if written != fold_letter(wanted) {
                 return None;
             }
             // “Región” loses its accent in “regiones”. But “replica” is another word than “réplica”.
@@ -70,7 +70,7 @@ fn after_word<'a>(text: &'a str, word: &str) -> Option<&'a str> {
     rests.find(|rest| !is_inside_word(text, text.len() - rest.len()))
 }
 
-fn small(letter: char) -> char {
+fn lowercase(letter: char) -> char {
     letter.to_lowercase().next().unwrap_or(letter)
 }
 

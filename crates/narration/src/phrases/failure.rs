@@ -1,4 +1,4 @@
-//! A request that failed or stalled, in words: what its client saw, and the rule that stopped it.
+//! Explains a request that failed or stalled: what its client saw, the protocol rule that blocked it, and the missing nodes.
 
 use replication::measure::outage::failure::{Failure, Symptom};
 use replication::measure::outage::obstacle::{Need, Obstacle, Rule, Vacancy};
@@ -10,17 +10,19 @@ use super::events;
 use crate::quantity::{duration, listed};
 use crate::wording::Wording;
 
-/// What happened to a request, and which rule that follows from.
-pub(super) fn words(moment: &Moment<'_>, failure: &Failure) -> String {
-    let mut words = vec![symptom(moment, failure), rule(moment, failure)];
-    words.extend(absences(moment, &failure.obstacle));
-    sentences(&words)
+pub(super) fn describe(moment: &Moment<'_>, failure: &Failure) -> String {
+    let mut parts = vec![
+        describe_symptom(moment, failure),
+        describe_rule(moment, failure),
+    ];
+    parts.extend(describe_missing_nodes(moment, &failure.obstacle));
+    sentences(&parts)
 }
 
-fn symptom(moment: &Moment<'_>, failure: &Failure) -> String {
+fn describe_symptom(moment: &Moment<'_>, failure: &Failure) -> String {
     let (name, request) = (
         moment.names.client(failure.op.client),
-        events::request(moment, failure.op),
+        events::request_name(moment, failure.op),
     );
     let time = duration(failure.waited_us());
     match failure.symptom {
@@ -32,34 +34,35 @@ fn symptom(moment: &Moment<'_>, failure: &Failure) -> String {
     }
 }
 
-fn rule(moment: &Moment<'_>, failure: &Failure) -> String {
-    let (name, node) = (moment.names.client(failure.op.client), |node| {
-        moment.names.node(node)
-    });
+fn describe_rule(moment: &Moment<'_>, failure: &Failure) -> String {
+    let name = moment.names.client(failure.op.client);
+    let node_name = |node| moment.names.node(node);
     match failure.obstacle.rule {
         Rule::Delay => tr!("Messages were lost, or they or a replica were too slow.").to_owned(),
-        Rule::Unreachable(asked) => tr!("{name} can’t reach {who}.", who = node(asked)),
+        Rule::Unreachable(asked) => tr!("{name} can’t reach {who}.", who = node_name(asked)),
         Rule::NotLeader { asked, leader } => tr!(
             "{name} asks {who}, but the leader is {leader}.",
-            who = node(asked),
-            leader = node(leader)
+            who = node_name(asked),
+            leader = node_name(leader)
         ),
-        Rule::NoLeader(why) => sentences(&[tr!("No leader is running."), vacancy(why)]),
+        Rule::NoLeader(reason) => {
+            sentences(&[tr!("No leader is running."), explain_missing_leader(reason)])
+        }
         Rule::LockLost(leader) => tr!(
             "{who} has stopped leading, because it can’t renew its leader lock with the failover managers.",
-            who = node(leader)
+            who = node_name(leader)
         ),
         Rule::MajorityLost(leader) => tr!(
             "{who} has stopped leading, because it can’t reach a majority.",
-            who = node(leader)
+            who = node_name(leader)
         ),
         Rule::TakingOver(leader) => tr!(
             "{who} has just become leader, and must first wait for its lease, its backlog or its first commit.",
-            who = node(leader)
+            who = node_name(leader)
         ),
         Rule::HandingOver(leader) => tr!(
             "{who} takes no writes while it hands over to the next leader.",
-            who = node(leader)
+            who = node_name(leader)
         ),
         Rule::TooFew(Need::All, _) => tr!("A write needs every replica.").to_owned(),
         Rule::TooFew(Need::Majority, count) => {
@@ -90,8 +93,8 @@ fn rule(moment: &Moment<'_>, failure: &Failure) -> String {
     }
 }
 
-fn vacancy(why: Vacancy) -> &'static str {
-    match why {
+fn explain_missing_leader(reason: Vacancy) -> &'static str {
+    match reason {
         Vacancy::Failover => tr!("The failover is not over yet."),
         Vacancy::NoReplica => "",
         Vacancy::NoTool => tr!("Without a failover tool, nobody promotes a follower."),
@@ -106,23 +109,23 @@ fn vacancy(why: Vacancy) -> &'static str {
 }
 
 /// A sentence for each way in which nodes are missing.
-fn absences(moment: &Moment<'_>, obstacle: &Obstacle) -> Vec<String> {
+fn describe_missing_nodes(moment: &Moment<'_>, obstacle: &Obstacle) -> Vec<String> {
     type Sentence = fn(usize, &str) -> String;
     #[rustfmt::skip]
-    let all: [(u16, Sentence); 4] = [
+    let groups: [(u16, Sentence); 4] = [
         (obstacle.down, |count, who| trn!(count, "{who} is down.", "{who} are down.")),
         (obstacle.paused, |count, who| trn!(count, "{who} is paused.", "{who} are paused.")),
         (obstacle.cut_off, |count, who| trn!(count, "{who} is cut off.", "{who} are cut off.")),
         (obstacle.behind, |count, who| trn!(count, "{who} has fallen behind.", "{who} have fallen behind.")),
     ];
-    let mut words = Vec::new();
-    for (set, sentence) in all {
+    let mut parts = Vec::new();
+    for (node_bits, sentence) in groups {
         let nodes = moment.structure.replicas().chain(moment.structure.extras());
-        let members = nodes.filter(|node| set & node.bit() != 0);
+        let members = nodes.filter(|node| node_bits & node.bit() != 0);
         let names = Vec::from_iter(members.map(|node| moment.names.node(node)));
         if !names.is_empty() {
-            words.push(sentence(names.len(), &listed(&names)));
+            parts.push(sentence(names.len(), &listed(&names)));
         }
     }
-    words
+    parts
 }

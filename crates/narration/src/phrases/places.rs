@@ -1,4 +1,4 @@
-//! Words for sets of places, for clocks and for links.
+//! Describes sets of places (a place is a node or a client), network cuts between them, and clock skew.
 
 use replication::primitives::ids::{ClientId, NodeId, Place, Places, RegionId};
 use replication::run::LinkView;
@@ -9,7 +9,12 @@ use text::{tr, trn};
 use crate::quantity::{duration, listed};
 use crate::wording::Wording;
 
-/// "200 ms ahead", "200 ms behind".
+const NOBODY: Places = Places {
+    nodes: 0,
+    clients: 0,
+};
+
+/// A clock's skew in words: "200 ms ahead", "200 ms behind".
 pub fn ahead(by_us: i64) -> String {
     let by = duration(by_us.unsigned_abs());
     match by_us {
@@ -19,73 +24,78 @@ pub fn ahead(by_us: i64) -> String {
     }
 }
 
-/// "+200 ms", "−200 ms".
+/// A clock's skew with its sign: "+200 ms", "−200 ms".
 pub fn skew(by_us: i64) -> String {
     let sign = if by_us < 0 { '−' } else { '+' };
     format!("{sign}{}", duration(by_us.unsigned_abs()))
 }
 
-/// Some places in words: "F1 and Bob", "us-east", "everybody else". `those` are on the other side of a cut.
-pub fn places(moment: &Moment<'_>, these: Places, those: Places) -> String {
-    side(moment, these, those).0
+/// Names one side of a cut: "F1 and Bob", "us-east", "everybody else".
+pub fn places(moment: &Moment<'_>, side: Places, opposite: Places) -> String {
+    name_side(moment, side, opposite).0
 }
 
-/// The words of [`places`], and how many names they list. "everybody else" lists none.
-fn side(moment: &Moment<'_>, these: Places, those: Places) -> (String, usize) {
+/// Returns the text of [`places`], and how many names it lists. "everybody else" lists none.
+fn name_side(moment: &Moment<'_>, side: Places, opposite: Places) -> (String, usize) {
     let all = everywhere(moment);
-    // People who are not shown are not named either.
-    let [these, those] = [these, those].map(|side| Places {
-        clients: side.clients & all.clients,
-        ..side
+    // Clients that are not shown are not named either.
+    let [side, opposite] = [side, opposite].map(|places| Places {
+        clients: places.clients & all.clients,
+        ..places
     });
     // One side may be a part of the other, as a replica is of its region.
-    let mine = Some(minus(these, those))
-        .filter(|rest| *rest != Places::default())
-        .unwrap_or(these);
-    if mine == Places::default() {
+    let exclusive = difference(side, opposite);
+    let side = if exclusive == NOBODY { side } else { exclusive };
+    if side == NOBODY {
         return (tr!("nobody").to_owned(), 1);
     }
-    let mut left = mine;
+    // A region's name stands for all its places, or for all its nodes.
+    let mut unnamed = side;
     let mut names: Vec<String> = Vec::new();
-    for region in 0..moment.names.regions.len() {
-        let its = of_region(moment, RegionId(region as u8));
-        let nodes_only = Places { clients: 0, ..its };
-        for group in [its, nodes_only] {
-            if size(group) > 1 && minus(group, left) == Places::default() {
-                names.push(name(&moment.names.regions[region]).to_owned());
-                left = minus(left, group);
+    for (region, region_name) in moment.names.regions.iter().enumerate() {
+        let whole_region = places_in_region(moment, RegionId(region as u8));
+        let nodes_only = Places {
+            clients: 0,
+            ..whole_region
+        };
+        for group in [whole_region, nodes_only] {
+            if size(group) > 1 && difference(group, unnamed) == NOBODY {
+                names.push(name(region_name).to_owned());
+                unnamed = difference(unnamed, group);
             }
         }
     }
-    // The larger side is everybody who is not on the smaller one.
-    let is_rest = mine == minus(all, those) && size(mine) > size(those);
-    if is_rest && left != Places::default() {
+    let is_everybody_else = side == difference(all, opposite) && size(side) > size(opposite);
+    if is_everybody_else && unnamed != NOBODY {
         return (tr!("everybody else").to_owned(), 0);
     }
-    let singles: Vec<Place> = left.iter().collect();
-    let shown = if singles.len() > 4 { 3 } else { singles.len() };
+    // Up to four are listed. Of more, three are listed and the rest are counted.
+    let total = unnamed.iter().count();
+    let listed_count = if total > 4 { 3 } else { total };
     names.extend(
-        singles[..shown]
+        unnamed
             .iter()
-            .map(|place| moment.place_name(*place).to_owned()),
+            .take(listed_count)
+            .map(|place| moment.place_name(place).to_owned()),
     );
-    if shown < singles.len() {
-        let count = singles.len() - shown;
+    if listed_count < total {
+        let count = total - listed_count;
         names.push(trn!(context: "replicas or clients, at the end of a list", count, "{count} other", "{count} others"));
     }
     (listed(&names), names.len())
 }
 
 /// "A is cut off from everybody else", "east and west are cut off from each other".
-pub fn cut_off(moment: &Moment<'_>, from: Places, to: Places) -> String {
+pub(crate) fn describe_cut(moment: &Moment<'_>, from: Places, to: Places) -> String {
     // The smaller side comes first, because the other one may be "everybody else".
-    let (these, those) = if size(from) <= size(to) {
+    let (smaller, larger) = if size(from) <= size(to) {
         (from, to)
     } else {
         (to, from)
     };
-    let ((one, ones), (other, others)) = (side(moment, these, those), side(moment, those, these));
-    match (ones.max(1), others) {
+    let (one, smaller_count) = name_side(moment, smaller, larger);
+    let (other, larger_count) = name_side(moment, larger, smaller);
+    match (smaller_count.max(1), larger_count) {
         (1, 1) => tr!("{one} and {other} are cut off from each other"),
         (count, _) => trn!(
             count,
@@ -95,56 +105,56 @@ pub fn cut_off(moment: &Moment<'_>, from: Places, to: Places) -> String {
     }
 }
 
-/// The cuts at the cursor: from which places, to which places, and whether in both directions.
+/// Groups the cut links into cuts between sets of places. Each is `(from, to, is_cut_both_ways)`.
 pub fn cuts(links: &[LinkView]) -> Vec<(Places, Places, bool)> {
-    let cut_from = |from: Place| -> Places {
-        let cut = links.iter().filter(|link| link.cut && link.from == from);
-        cut.map(|link| link.to).collect()
+    let cut_links = || links.iter().filter(|link| link.cut);
+    let unreachable_from = |from: Place| -> Places {
+        cut_links()
+            .filter(|link| link.from == from)
+            .map(|link| link.to)
+            .collect()
     };
-    let is_cut = |from: Place, to: Place| {
-        links
-            .iter()
-            .any(|link| link.cut && link.from == from && link.to == to)
-    };
-    let mut found: Vec<(Places, Places, bool)> = Vec::new();
-    for link in links.iter().filter(|link| link.cut) {
-        let to = cut_from(link.from);
-        let known = found.iter().any(|(from, known, both)| {
-            (from.contains(link.from) && known.contains(link.to))
-                || (*both && from.contains(link.to) && known.contains(link.from))
+    let is_cut =
+        |from: Place, to: Place| cut_links().any(|link| link.from == from && link.to == to);
+    let mut groups: Vec<(Places, Places, bool)> = Vec::new();
+    for link in cut_links() {
+        let is_covered = groups.iter().any(|(from, to, both_ways)| {
+            (from.contains(link.from) && to.contains(link.to))
+                || (*both_ways && from.contains(link.to) && to.contains(link.from))
         });
-        if known {
+        if is_covered {
             continue;
         }
+        let to = unreachable_from(link.from);
         // All places that are cut off from the same others.
-        let alike = links
-            .iter()
-            .filter(|other| other.cut && cut_from(other.from) == to);
-        let from: Places = alike.map(|other| other.from).collect();
-        let both = from.iter().all(|from| to.iter().all(|to| is_cut(to, from)));
-        found.push((from, to, both));
+        let from: Places = cut_links()
+            .map(|other| other.from)
+            .filter(|sender| unreachable_from(*sender) == to)
+            .collect();
+        let both_ways = from.iter().all(|from| to.iter().all(|to| is_cut(to, from)));
+        groups.push((from, to, both_ways));
     }
-    found
+    groups
 }
 
-/// All nodes, and the people who are shown.
+/// All nodes, and the clients that are shown.
 pub fn everywhere(moment: &Moment<'_>) -> Places {
     let nodes = (0..moment.real_nodes().len()).map(|i| Place::Node(NodeId(i as u8)));
     let clients = (0..moment.clients().len()).map(|i| Place::Client(ClientId(i as u8)));
     nodes.chain(clients).collect()
 }
 
-fn of_region(moment: &Moment<'_>, region: RegionId) -> Places {
+fn places_in_region(moment: &Moment<'_>, region: RegionId) -> Places {
     let all = everywhere(moment);
     all.iter()
         .filter(|place| moment.structure.region_of(*place) == region)
         .collect()
 }
 
-fn minus(these: Places, those: Places) -> Places {
+fn difference(places: Places, removed: Places) -> Places {
     Places {
-        nodes: these.nodes & !those.nodes,
-        clients: these.clients & !those.clients,
+        nodes: places.nodes & !removed.nodes,
+        clients: places.clients & !removed.clients,
     }
 }
 

@@ -1,5 +1,6 @@
-//! What a broken promise means, for somebody who sees one for the first time. The promise's own sentence says exactly
-//! what happened.
+//! Explains broken promises (consistency guarantees) to a newcomer, and says how often each was broken.
+//!
+//! The exact account of a violation is elsewhere: in `Violation::sentence`.
 
 use replication::primitives::ids::{ClientId, Held, KeyId, NodeId, Value};
 use replication::promise::{Promise, Verdict, Violation};
@@ -14,28 +15,29 @@ use crate::index::NarrationIndex;
 use crate::quantity::listed;
 use crate::wording::Wording;
 
-/// Who was harmed, and how.
+/// Says in everyday words who is affected by a violation, and how.
 pub fn plain_words(run: &dyn Run, index: &NarrationIndex, violation: &Violation) -> String {
     let moment = Moment::new(run, index);
-    let seen = moment.record(violation.at).map(|record| record.kind);
+    let kind = moment.record(violation.at).map(|record| record.kind);
     let (
-        Some(sentence),
+        Some(template),
         Some(Kind::Saw {
             op,
             key,
             from,
             held,
         }),
-    ) = (violation.promise.harm_to_reader(), seen)
+    ) = (violation.promise.harm_to_reader(), kind)
     else {
-        return lost(&moment, violation).unwrap_or_else(|| tr(violation.promise.harm()).to_owned());
+        return describe_lost_write(&moment, violation)
+            .unwrap_or_else(|| tr(violation.promise.harm()).to_owned());
     };
-    let newer = match seen_before(&moment, violation, op.client, held) {
+    let newer = match value_seen_before(&moment, violation, op.client, held) {
         Some(value) => moment.quoted_value(value),
         None => tr!("a newer value").to_owned(),
     };
     let harm = tr_with(
-        sentence,
+        template,
         &[
             ("who", &moment.names.client(op.client)),
             ("key", &moment.names.key(key)),
@@ -44,11 +46,11 @@ pub fn plain_words(run: &dyn Run, index: &NarrationIndex, violation: &Violation)
             ("newer", &newer),
         ],
     );
-    sentences(&[harm, since(&moment, from, key, held)])
+    sentences(&[harm, describe_current_value(&moment, from, key, held)])
 }
 
-/// How often a promise was broken: "2 of 9 reads broke it". The noun follows one number, and the verb the other.
-pub fn tally(promise: Promise, verdict: Verdict) -> String {
+/// Says how often a promise was broken: "2 of 9 reads broke it". The noun's plural follows `all`, and the verb's follows `n`.
+pub(crate) fn describe_violation_count(promise: Promise, verdict: Verdict) -> String {
     let (n, all) = (verdict.violations, verdict.checked.max(verdict.violations));
     let writes = || trn!(context: "after “2 of”", all, "{all} write", "{all} writes");
     match promise {
@@ -119,13 +121,18 @@ pub fn tally(promise: Promise, verdict: Verdict) -> String {
     }
 }
 
-/// What the replica has at the cursor, if that is no longer what it answered. The stage beside the sentence shows the
-/// new value.
-fn since(moment: &Moment<'_>, copy: NodeId, key: KeyId, answered: Held) -> String {
-    let node = moment.nodes().get(usize::from(copy.0));
+/// Says what the replica has at the cursor, if that is no longer what it answered, because the picture beside the
+/// sentence shows the new value.
+fn describe_current_value(
+    moment: &Moment<'_>,
+    replica: NodeId,
+    key: KeyId,
+    answered: Held,
+) -> String {
+    let node = moment.nodes().get(usize::from(replica.0));
     match node.and_then(|node| node.held.get(usize::from(key.0))) {
         Some(held) if held.write != answered.write => {
-            let copy = moment.names.node(copy);
+            let copy = moment.names.node(replica);
             tr!(
                 "Now {copy} has {value}.",
                 value = moment.quoted_value(held.value)
@@ -135,8 +142,8 @@ fn since(moment: &Moment<'_>, copy: NodeId, key: KeyId, answered: Held) -> Strin
     }
 }
 
-/// What a reader had seen before they saw an older value.
-fn seen_before(
+/// The value that a reader had seen before it saw an `older` one.
+fn value_seen_before(
     moment: &Moment<'_>,
     violation: &Violation,
     reader: ClientId,
@@ -154,8 +161,8 @@ fn seen_before(
     })
 }
 
-/// Whose acknowledged write is lost.
-fn lost(moment: &Moment<'_>, violation: &Violation) -> Option<String> {
+/// Says whose acknowledged write is lost. `None` for other violations.
+fn describe_lost_write(moment: &Moment<'_>, violation: &Violation) -> Option<String> {
     if violation.promise != Promise::NoAckedWriteLost {
         return None;
     }
@@ -176,20 +183,21 @@ fn lost(moment: &Moment<'_>, violation: &Violation) -> Option<String> {
     ))
 }
 
-/// The promises that a run has kept up to its cursor, but that the real system can break.
+/// Returns the promises that a run has kept up to its cursor, but that the real system can break.
 pub fn unsure_promises(run: &dyn Run) -> Vec<Promise> {
     let mut all = beyond_the_model(run.scenario());
     all.retain(|promise| is_unsure(run.scenario(), *promise, run.verdict(*promise).state));
     all
 }
 
-/// One sentence about such promises, if there are any.
+/// A promise's translated title in quotation marks.
+pub(crate) fn quoted_title(promise: Promise) -> String {
+    tr!("“{title}”", title = tr(promise.title()))
+}
+
+/// Returns a sentence about [`unsure_promises`], if there are any.
 pub fn unsure_words(promises: &[Promise]) -> Option<String> {
-    let titles = Vec::from_iter(
-        promises
-            .iter()
-            .map(|promise| tr!("“{title}”", title = tr(promise.title()))),
-    );
+    let titles = Vec::from_iter(promises.iter().copied().map(quoted_title));
     (!titles.is_empty()).then(|| {
         tr!(
             "Unsure: the real system can break {promises} in a way that the model leaves out.",
@@ -224,7 +232,7 @@ mod tests {
                     checked,
                     violations,
                 };
-                assert_eq!(tally(promise, verdict), declared);
+                assert_eq!(describe_violation_count(promise, verdict), declared);
             }
         }
     }

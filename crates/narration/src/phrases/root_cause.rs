@@ -1,4 +1,5 @@
-//! The root cause of a violation or a failed request in words: the faults that it needs, and what the trace shows about them.
+//! Explains the root cause of a violation or a failed request: the faults that it depends on, and what the trace shows
+//! about each. The analysis itself is in `replication::root_cause`, which calls such a fault a *culprit*.
 
 use replication::measure::outage::failure::Failure;
 use replication::primitives::ids::{NodeId, Place, WriteId};
@@ -16,56 +17,58 @@ use crate::index::NarrationIndex;
 use crate::quantity::{listed, timestamp};
 use crate::wording::Wording;
 
-/// A [`RootCause`] in words.
+/// A [`RootCause`] as text.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct RootCauseWords {
-    /// The reads that returned an unacknowledged write, or what stopped the request. Then how that depends on faults. It may be empty.
+    /// The reads that returned an unacknowledged write, or what stopped the request; then how that depends on faults.
+    /// It may be empty.
     pub summary: String,
     /// One text for each culprit.
     pub culprits: Vec<String>,
 }
 
-/// The words for the root cause of a violation.
+/// Explains the root cause of a violation.
 pub fn root_cause_words(
     run: &dyn Run,
     index: &NarrationIndex,
     violation: &Violation,
     cause: &RootCause,
 ) -> RootCauseWords {
-    let case = Case {
+    let incident = Incident {
         moment: &Moment::new(run, index),
         violation: Some(violation),
         past: &run.records()[..=violation.at.index()],
     };
-    case.words(case.unacknowledged_reads(), cause)
+    incident.describe(incident.describe_unacked_reads(), cause)
 }
 
-/// The words for a request that failed or stalled, and for its root cause.
+/// Explains a request that failed or stalled, and its root cause.
 pub fn failure_cause_words(
     run: &dyn Run,
     index: &NarrationIndex,
     failure: &Failure,
     cause: &RootCause,
 ) -> RootCauseWords {
-    let case = Case {
+    let incident = Incident {
         moment: &Moment::new(run, index),
         violation: None,
         past: &run.records()[..=failure.last.index()],
     };
-    case.words(vec![failure::words(case.moment, failure)], cause)
+    incident.describe(vec![failure::describe(incident.moment, failure)], cause)
 }
 
-struct Case<'a> {
+/// A violation or a failed request, with the trace that led to it.
+struct Incident<'a> {
     moment: &'a Moment<'a>,
     /// `None` for a request that failed.
     violation: Option<&'a Violation>,
-    /// The records up to the harm.
+    /// The records up to and including the incident.
     past: &'a [Record],
 }
 
-impl Case<'_> {
+impl Incident<'_> {
     /// `summary` has the sentences that come first.
-    fn words(&self, mut summary: Vec<String>, cause: &RootCause) -> RootCauseWords {
+    fn describe(&self, mut summary: Vec<String>, cause: &RootCause) -> RootCauseWords {
         let untested = cause.untested;
         if untested > 0 {
             summary.push(trn!(
@@ -74,19 +77,23 @@ impl Case<'_> {
                 "{untested} faults could not be tested."
             ));
         }
-        summary.push(self.dependence(cause));
-        let describe = |culprit: &Culprit| match culprit.record {
-            Some(seq) => self.fault(&self.past[seq.index()]),
-            None => self.preempted(culprit),
+        summary.push(self.describe_dependence(cause));
+        let describe_culprit = |culprit: &Culprit| match culprit.record {
+            Some(seq) => self.describe_fault(&self.past[seq.index()]),
+            None => self.describe_preempted(culprit),
         };
         RootCauseWords {
             summary: sentences(&summary),
-            culprits: Vec::from_iter(cause.culprits.iter().map(describe)),
+            culprits: Vec::from_iter(cause.culprits.iter().map(describe_culprit)),
         }
     }
 
-    fn dependence(&self, cause: &RootCause) -> String {
-        let count = cause.culprits.iter().filter(|it| !it.is_redundant).count();
+    fn describe_dependence(&self, cause: &RootCause) -> String {
+        let count = cause
+            .culprits
+            .iter()
+            .filter(|culprit| !culprit.is_redundant)
+            .count();
         let sentence = match cause.dependence {
             Dependence::NoFaults => "",
             Dependence::Unknown => tr!("No fault was found that causes it."),
@@ -112,8 +119,8 @@ impl Case<'_> {
         sentence.to_owned()
     }
 
-    /// A fault that does nothing in this run, because another one came first.
-    fn preempted(&self, culprit: &Culprit) -> String {
+    /// Describes a fault that has no effect in this run, because another one came first.
+    fn describe_preempted(&self, culprit: &Culprit) -> String {
         let mut script = self.moment.run.scenario().script.iter();
         let scripted = script.find(|scripted| Fault::Script(scripted.entry) == culprit.fault);
         let event = match scripted.map(|scripted| &scripted.does) {
@@ -134,6 +141,7 @@ impl Case<'_> {
         tr!(context: "a moment, and what happens then", "At {time}: {event}")
     }
 
+    /// The records that prove the violation.
     fn evidence(&self) -> impl Iterator<Item = &Record> {
         let evidence = self
             .violation
@@ -142,8 +150,8 @@ impl Case<'_> {
         evidence.filter_map(|seq| self.past.get(seq.index()))
     }
 
-    /// A write by what the stage shows of it, and by its number in the exact account.
-    fn named(&self, write: WriteId) -> String {
+    /// A write by its value, as the picture shows it, and by its number, which the violation's own sentence uses.
+    fn write_label(&self, write: WriteId) -> String {
         let (value, number) = (
             self.moment.request_in_sentence(write),
             self.moment.write_number(write),
@@ -152,41 +160,42 @@ impl Case<'_> {
     }
 
     /// A sentence for each write that a read of the evidence returned before its acknowledgement.
-    fn unacknowledged_reads(&self) -> Vec<String> {
-        let (run, mut told, mut words) = (self.moment.run, Vec::new(), Vec::new());
-        for saw in self.evidence() {
-            let Kind::Saw { op, held, .. } = saw.kind else {
+    fn describe_unacked_reads(&self) -> Vec<String> {
+        let (run, mut described, mut parts) = (self.moment.run, Vec::new(), Vec::new());
+        for read in self.evidence() {
+            let Kind::Saw { op, held, .. } = read.kind else {
                 continue;
             };
-            let Some(write) = held.write.filter(|write| !told.contains(write)) else {
+            let Some(write) = held.write.filter(|write| !described.contains(write)) else {
                 continue;
             };
-            told.push(write);
+            described.push(write);
             let acknowledged = run
                 .records()
                 .iter()
-                .find(|it| matches!(it.kind, Kind::Acknowledged { write: of, .. } if of == write));
-            if acknowledged.is_some_and(|it| it.seq < saw.seq) {
+                .find(|record| matches!(record.kind, Kind::Acknowledged { write: acked, .. } if acked == write));
+            if acknowledged.is_some_and(|ack| ack.seq < read.seq) {
                 continue;
             }
-            let (who, number) = (self.moment.names.client(op.client), self.named(write));
-            words.push(if acknowledged.is_none() && run.ended().is_some() {
+            let (who, number) = (self.moment.names.client(op.client), self.write_label(write));
+            parts.push(if acknowledged.is_none() && run.ended().is_some() {
                 tr!("{who} saw {number}, which was never acknowledged: nobody heard “done”.")
             } else {
                 tr!("{who} saw {number} when it was not yet acknowledged.")
             });
             let replicas = self.moment.structure.replicas();
-            let mut holders = replicas.filter(|node| self.last_stored(*node, write, saw).is_some());
+            let mut holders =
+                replicas.filter(|node| self.last_stored(*node, write, read).is_some());
             if let (Some(only), None) = (holders.next(), holders.next()) {
                 let who = self.moment.names.node(only);
-                words.push(if run.scenario().settings.flush_us.is_some() {
+                parts.push(if run.scenario().settings.flush_us.is_some() {
                     tr!("Only {who} had {number}.")
                 } else {
                     tr!("Only {who} had stored {number}.")
                 });
             }
         }
-        words
+        parts
     }
 
     fn last_stored(&self, node: NodeId, write: WriteId, before: &Record) -> Option<&Record> {
@@ -194,8 +203,8 @@ impl Case<'_> {
         earlier.rfind(|record| stores(record, node, write))
     }
 
-    /// What a replica had of the violation's writes when it stopped. A crash loses those that were not flushed.
-    fn holdings(&self, node: NodeId, stop: &Record) -> Vec<String> {
+    /// Says which of the violation's writes a replica had when it crashed or paused. A crash loses those that were not flushed.
+    fn describe_stored_writes(&self, node: NodeId, stop: &Record) -> Vec<String> {
         let later = self.moment.run.records()[stop.seq.index()..].iter();
         let effects = later
             .take_while(|record| record.at == stop.at)
@@ -205,7 +214,7 @@ impl Case<'_> {
             _ => None,
         });
         let (mut on_disk, mut in_memory) = (Vec::new(), Vec::new());
-        for write in self.writes() {
+        for write in self.affected_writes() {
             let Some(stored) = self.last_stored(node, write, stop) else {
                 continue;
             };
@@ -216,42 +225,41 @@ impl Case<'_> {
             } else {
                 &mut on_disk
             };
-            list.push(self.named(write));
+            list.push(self.write_label(write));
         }
-        let (who, mut words) = (self.moment.names.node(node), Vec::new());
+        let (who, mut parts) = (self.moment.names.node(node), Vec::new());
         if !on_disk.is_empty() {
-            words.push(tr!("{who} had stored {writes}.", writes = listed(&on_disk)));
+            parts.push(tr!("{who} had stored {writes}.", writes = listed(&on_disk)));
         }
         if !in_memory.is_empty() {
-            words.push(tr!(
+            parts.push(tr!(
                 "{who} had {writes} only in memory.",
                 writes = listed(&in_memory)
             ));
         }
-        words
+        parts
     }
 
-    /// What happens in the record of a fault, and when. If it stops a replica, also what that had, and what it does later.
-    fn fault(&self, record: &Record) -> String {
+    /// Describes a fault and its time. If it stops a replica, also what that replica had stored, and what it does later.
+    fn describe_fault(&self, record: &Record) -> String {
         let moment = self.moment;
         let event = match (record.kind, record.cause) {
-            (Kind::Sent { .. }, _) => self.message(record, record),
+            (Kind::Sent { .. }, _) => self.describe_message_fault(record, record),
             (Kind::Dropped | Kind::Delayed { .. }, Some(sent)) => {
-                self.message(&self.past[sent.index()], record)
+                self.describe_message_fault(&self.past[sent.index()], record)
             }
             _ => events::words(moment, record.seq),
         };
         let (time, event) = (timestamp(record.at.0), event.unwrap_or_default());
-        let mut words = vec![tr!(context: "a moment, and what happens then", "At {time}: {event}")];
+        let mut parts = vec![tr!(context: "a moment, and what happens then", "At {time}: {event}")];
         if let Kind::Crashed { node, .. } | Kind::Paused { node } = record.kind {
-            words.extend(self.holdings(node, record));
-            words.extend(self.aftermath(node, record));
+            parts.extend(self.describe_stored_writes(node, record));
+            parts.extend(self.describe_aftermath(node, record));
         }
-        sentences(&words)
+        sentences(&parts)
     }
 
-    /// What a fault does to a message.
-    fn message(&self, sending: &Record, fault: &Record) -> Option<String> {
+    fn describe_message_fault(&self, sending: &Record, fault: &Record) -> Option<String> {
         let (moment, sent) = (self.moment, Message::of(sending)?);
         let (message, from, to) = (
             events::describe_message(moment, &sent),
@@ -266,9 +274,11 @@ impl Case<'_> {
         })
     }
 
-    /// The writes that the violation is about.
-    fn writes(&self) -> Vec<WriteId> {
-        if let Some(violation) = self.violation.filter(|it| !it.writes.is_empty()) {
+    fn affected_writes(&self) -> Vec<WriteId> {
+        if let Some(violation) = self
+            .violation
+            .filter(|violation| !violation.writes.is_empty())
+        {
             return violation.writes.clone();
         }
         Vec::from_iter(self.evidence().filter_map(|record| match record.kind {
@@ -280,11 +290,11 @@ impl Case<'_> {
         }))
     }
 
-    /// The part that a stopped replica plays in the next change of leader, and how it comes back.
-    fn aftermath(&self, node: NodeId, stop: &Record) -> Vec<String> {
+    /// Describes the part that a stopped replica plays in the next change of leader, and how it comes back.
+    fn describe_aftermath(&self, node: NodeId, stop: &Record) -> Vec<String> {
         let (who, later) = (self.moment.names.node(node), &self.past[stop.seq.index()..]);
-        let back = later.iter().find(|record| {
-            matches!(record.kind, Kind::Restarted { node: it } | Kind::Resumed { node: it } if it == node)
+        let comeback = later.iter().find(|record| {
+            matches!(record.kind, Kind::Restarted { node: returned } | Kind::Resumed { node: returned } if returned == node)
         });
         let promotion = self.evidence().find_map(|record| match record.kind {
             Kind::Promoted { node: leader, .. } if leader != node && record.seq > stop.seq => {
@@ -292,36 +302,43 @@ impl Case<'_> {
             }
             _ => None,
         });
-        let mut words = Vec::new();
+        let mut parts = Vec::new();
         if let Some((leader, promoted)) = promotion
-            && back.is_none_or(|back| back.seq > promoted)
+            && comeback.is_none_or(|comeback| comeback.seq > promoted)
         {
             let leader = self.moment.names.node(leader);
-            words.push(match stop.kind {
+            parts.push(match stop.kind {
                 Kind::Paused { .. } => tr!("{who} is still paused when {leader} becomes leader."),
                 _ => tr!("{who} is still down when {leader} becomes leader."),
             });
         }
-        let Some(back) = back else { return words };
-        let (time, since) = (timestamp(back.at.0), &self.past[back.seq.index()..]);
-        let leads = |it: &Record| {
-            matches!(it.kind, Kind::Promoted { node: leader, .. } if leader == node)
-                && it.at == back.at
+        let Some(comeback) = comeback else {
+            return parts;
         };
-        words.push(match back.kind {
+        let (time, after_comeback) = (timestamp(comeback.at.0), &self.past[comeback.seq.index()..]);
+        let is_promoted_at_once = |record: &Record| {
+            matches!(record.kind, Kind::Promoted { node: leader, .. } if leader == node)
+                && record.at == comeback.at
+        };
+        parts.push(match comeback.kind {
             Kind::Resumed { .. } => tr!("{who} goes on at {time}, and does not notice the pause."),
-            _ if since.iter().any(leads) => tr!("{who} starts again at {time}, as the leader."),
+            _ if after_comeback.iter().any(is_promoted_at_once) => {
+                tr!("{who} starts again at {time}, as the leader.")
+            }
             _ => tr!("{who} starts again at {time}."),
         });
         if let Some((leader, promoted)) = promotion {
-            let before = since.iter().take_while(|it| it.seq < promoted);
+            let before = after_comeback
+                .iter()
+                .take_while(|record| record.seq < promoted);
             let vote = (MessageKind::Vote, Place::Node(node), Place::Node(leader));
-            if (before.filter_map(Message::of)).any(|it| (it.kind, it.from, it.to) == vote) {
+            if (before.filter_map(Message::of)).any(|sent| (sent.kind, sent.from, sent.to) == vote)
+            {
                 let leader = self.moment.names.node(leader);
-                words.push(tr!("Then {who} votes for {leader}."));
+                parts.push(tr!("Then {who} votes for {leader}."));
             }
         }
-        words
+        parts
     }
 }
 

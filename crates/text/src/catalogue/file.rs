@@ -1,4 +1,4 @@
-//! The file of a language, as it is written: English texts, each with its translation.
+//! Reads and writes the JSON file of a translation catalogue: English texts, each with its translation into one language.
 
 use serde_json::{Map, Value as Json, json};
 
@@ -6,7 +6,7 @@ use super::plural::ENGLISH_PLURAL;
 use crate::lenient_json::to_strict;
 use crate::phrase::cut;
 
-/// The size of the largest catalogue.
+/// The maximum size of a catalogue file.
 pub const BYTES_MAX: usize = 4 << 20;
 /// The version of the format. Version 1 has neither contexts nor plural forms.
 pub const VERSION: u64 = 2;
@@ -16,11 +16,11 @@ const FIELDS: [&str; 5] = ["version", "note", "texts", "plural", "contexts"];
 /// A catalogue whose translations have not been checked yet.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct CatalogueFile {
-    /// The version of its format.
+    /// The version of the file format.
     pub version: u64,
-    /// For people, such as who has translated it.
+    /// Free text for people, such as who has translated the file.
     pub note: String,
-    /// Its rule for plural forms.
+    /// The language's plural rule, in gettext's syntax.
     pub plural: String,
     /// In the order of the file.
     pub entries: Vec<CatalogueEntry>,
@@ -29,7 +29,7 @@ pub struct CatalogueFile {
 /// A text with its translation.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct CatalogueEntry {
-    /// What tells it from the same English in another meaning. Most texts have an empty one.
+    /// Distinguishes equal English texts with different meanings. For most texts it is empty.
     pub context: String,
     /// The English text. For a text with a count, that is the plural.
     pub english: String,
@@ -38,7 +38,7 @@ pub struct CatalogueEntry {
 }
 
 impl CatalogueEntry {
-    /// Its place, for an error.
+    /// Names the entry in an error message.
     pub fn place(&self) -> String {
         let english = cut(&self.english, 80);
         match cut(&self.context, 40) {
@@ -49,10 +49,10 @@ impl CatalogueEntry {
 }
 
 impl CatalogueFile {
-    /// Reads a file. Its JSON may have comments and the like, as that of a scenario.
+    /// Parses a file. Its JSON may be [lenient](crate::lenient_json), with comments and the like.
     ///
     /// # Errors
-    /// The error names the place, its value and what is allowed.
+    /// The error names the field, its value and what is allowed.
     pub fn read(file: &[u8]) -> Result<Self, String> {
         if file.len() > BYTES_MAX {
             return Err("it is too large, and at most 4 MiB are allowed".to_owned());
@@ -63,14 +63,14 @@ impl CatalogueFile {
             let json = to_strict(&text, "").map_err(|why| why.to_string())?;
             serde_json::from_str(&json).map_err(|why| format!("it is not JSON: {why}"))
         })?;
-        let (version, known) = match file["version"].as_u64() {
+        let (version, allowed_fields) = match file["version"].as_u64() {
             Some(1) => (1, &FIELDS[..3]),
             Some(VERSION) => (VERSION, &FIELDS[..]),
-            _ => return Err(wrong("“version”", &file["version"], "1 or 2")),
+            _ => return Err(invalid_value("“version”", &file["version"], "1 or 2")),
         };
         let mut fields = file.as_object().into_iter().flat_map(Map::keys);
-        if let Some(field) = fields.find(|field| !known.contains(&field.as_str())) {
-            let (field, known) = (cut(field, 40), known.join(", "));
+        if let Some(field) = fields.find(|field| !allowed_fields.contains(&field.as_str())) {
+            let (field, known) = (cut(field, 40), allowed_fields.join(", "));
             return Err(format!(
                 "it has a field “{field}”, and version {version} allows only these: {known}"
             ));
@@ -78,17 +78,17 @@ impl CatalogueFile {
         let plural = match &file["plural"] {
             Json::Null => ENGLISH_PLURAL,
             Json::String(rule) => rule,
-            other => return Err(wrong("“plural”", other, "a text")),
+            other => return Err(invalid_value("“plural”", other, "a text")),
         };
-        let mut entries = entries_of("", &file["texts"])?;
+        let mut entries = parse_entries("", &file["texts"])?;
         match &file["contexts"] {
             Json::Null => {}
             Json::Object(contexts) => {
                 for (context, texts) in contexts {
-                    entries.extend(entries_of(context, texts)?);
+                    entries.extend(parse_entries(context, texts)?);
                 }
             }
-            other => return Err(wrong("“contexts”", other, "an object")),
+            other => return Err(invalid_value("“contexts”", other, "an object")),
         }
         Ok(CatalogueFile {
             version,
@@ -98,7 +98,7 @@ impl CatalogueFile {
         })
     }
 
-    /// The file in today's version, with a line for each text.
+    /// Writes the file in the current version, with a line for each text.
     pub fn json(&self) -> String {
         let mut contexts = vec![""];
         for entry in &self.entries {
@@ -106,7 +106,7 @@ impl CatalogueFile {
                 contexts.push(&entry.context);
             }
         }
-        let object = |lines: Vec<String>, indent: &str| {
+        let format_object = |lines: Vec<String>, indent: &str| {
             if lines.is_empty() {
                 "{}".to_owned()
             } else {
@@ -116,39 +116,42 @@ impl CatalogueFile {
                 )
             }
         };
-        let texts = |context: &str, indent| {
-            let entries = self.entries.iter().filter(|it| it.context == context);
+        let format_texts = |context: &str, indent| {
+            let entries = self.entries.iter().filter(|entry| entry.context == context);
             let lines = entries.map(|entry| {
-                let forms = Vec::from_iter(entry.forms.iter().map(|it| json!(it).to_string()));
+                let forms = Vec::from_iter(entry.forms.iter().map(|form| json!(form).to_string()));
                 match &forms[..] {
                     [only] => format!("{}: {only}", json!(entry.english)),
                     forms => format!("{}: [{}]", json!(entry.english), forms.join(", ")),
                 }
             });
-            object(lines.collect(), indent)
+            format_object(lines.collect(), indent)
         };
-        let others = contexts[1..].iter();
-        let others =
-            others.map(|context| format!("{}: {}", json!(context), texts(context, "    ")));
+        let named_contexts = contexts[1..]
+            .iter()
+            .map(|context| format!("{}: {}", json!(context), format_texts(context, "    ")));
         let fields = vec![
             format!("\"version\": {VERSION}"),
             format!("\"note\": {}", json!(self.note)),
             format!("\"plural\": {}", json!(self.plural)),
-            format!("\"texts\": {}", texts("", "  ")),
-            format!("\"contexts\": {}", object(others.collect(), "  ")),
+            format!("\"texts\": {}", format_texts("", "  ")),
+            format!(
+                "\"contexts\": {}",
+                format_object(named_contexts.collect(), "  ")
+            ),
         ];
-        object(fields, "") + "\n"
+        format_object(fields, "") + "\n"
     }
 }
 
-fn entries_of(context: &str, texts: &Json) -> Result<Vec<CatalogueEntry>, String> {
+fn parse_entries(context: &str, texts: &Json) -> Result<Vec<CatalogueEntry>, String> {
     let Some(texts) = texts.as_object() else {
-        let place = match context {
+        let location = match context {
             "" => "“texts”".to_owned(),
             context => format!("the context “{}”", cut(context, 40)),
         };
-        return Err(wrong(
-            &place,
+        return Err(invalid_value(
+            &location,
             texts,
             "an object of English texts, each with its translation,",
         ));
@@ -164,7 +167,7 @@ fn entries_of(context: &str, texts: &Json) -> Result<Vec<CatalogueEntry>, String
             let allowed = "a text, or a list of plural forms,";
             let form = form
                 .as_str()
-                .ok_or_else(|| wrong(&entry.place(), translation, allowed))?;
+                .ok_or_else(|| invalid_value(&entry.place(), translation, allowed))?;
             entry.forms.push(form.to_owned());
         }
         Ok(entry)
@@ -172,7 +175,7 @@ fn entries_of(context: &str, texts: &Json) -> Result<Vec<CatalogueEntry>, String
     texts.iter().map(entry).collect()
 }
 
-fn wrong(place: &str, value: &Json, allowed: &str) -> String {
+fn invalid_value(place: &str, value: &Json, allowed: &str) -> String {
     let value = cut(&value.to_string(), 40);
     format!("{place} is {value}, and only {allowed} is allowed")
 }

@@ -1,11 +1,13 @@
 //! Translation catalogues: the translations of one language, validated and indexed. [`crate::language`] translates with them.
+//!
+//! Texts are stored as [templates](template), in which each `{placeholder}` has become a numbered *hole*.
 
 mod file;
-mod first_version;
 mod plural;
 mod renamed;
 #[cfg(test)]
 mod tests;
+mod version_1;
 
 use std::collections::HashMap;
 
@@ -22,22 +24,22 @@ const TEXT_MAX: usize = 4000;
 /// The translations of one language.
 #[derive(Debug)]
 pub struct Catalogue {
-    /// By context and template: the translation, or its plural forms.
+    /// By context and then by English template: the translation, or its plural forms.
     texts: HashMap<String, HashMap<String, Vec<String>>>,
-    /// A catalogue of version 1 has none, and no contexts either.
+    /// `None` for format version 1, which has neither plural forms nor contexts.
     plural: Option<Plural>,
 }
 
 impl Catalogue {
-    /// Reads a catalogue's file.
+    /// Parses and validates a catalogue file.
     ///
     /// # Errors
-    /// The error names the place, its value and what is allowed.
+    /// The error names the entry, its value and what is allowed.
     pub fn read(file: &[u8]) -> Result<Self, String> {
         Catalogue::of(&CatalogueFile::read(file)?)
     }
 
-    /// Checks the translations of a file.
+    /// Validates and indexes the translations of a parsed file.
     ///
     /// # Errors
     /// As for [`Catalogue::read`].
@@ -54,42 +56,58 @@ impl Catalogue {
             let added = catalogue.add(entry, forms);
             added.map_err(|why| format!("{} {why}", entry.place()))?;
         }
-        let mut implied = Vec::from_iter(file.entries.iter().filter_map(renamed::entry));
+        let mut implied =
+            Vec::from_iter(file.entries.iter().filter_map(renamed::with_current_names));
         if file.version == 1 {
-            implied.extend(first_version::implied(&file.entries));
+            implied.extend(version_1::implied_entries(&file.entries));
         }
         for entry in implied {
-            // A sentence of a translation may have a placeholder of another sentence.
+            // An implied entry may be invalid: its translation may use a placeholder of another sentence.
             let _ = catalogue.add(&entry, forms);
         }
         Ok(catalogue)
     }
 
-    /// The translation of an entry of the English catalogue, with the placeholders of that entry.
-    pub fn translation_of(&self, english: &CatalogueEntry) -> Option<Vec<String>> {
-        let context = &english.context;
-        let allowed = key(context, &english.english).1.unwrap_or_default();
-        let named = |form: &str, english: &str| {
+    /// Returns the translated forms of an entry of the English catalogue, with the placeholder names of that entry.
+    pub fn translation_of(&self, entry: &CatalogueEntry) -> Option<Vec<String>> {
+        let context = &entry.context;
+        let (entry_key, allowed_names) = key(context, &entry.english);
+        let allowed_names = allowed_names.unwrap_or_default();
+        // Turns each hole of `form` back into the placeholder that has its number in `english`.
+        let with_placeholders = |form: &str, english: &str| {
             let names = key(context, english).1.unwrap_or_default();
-            let name = |number: usize| names.get(number).filter(|name| allowed.contains(name));
-            let each = form.chars().map(|it| match template::number(it) {
-                Some(number) => name(number).map(|name| format!("{{{name}}}")),
-                None => Some(it.to_string()),
-            });
-            each.collect::<Option<String>>()
+            let name = |number: usize| {
+                names
+                    .get(number)
+                    .filter(|name| allowed_names.contains(name))
+            };
+            let pieces = form
+                .chars()
+                .map(|character| match template::hole_number(character) {
+                    Some(number) => name(number).map(|name| format!("{{{name}}}")),
+                    None => Some(character.to_string()),
+                });
+            pieces.collect::<Option<String>>()
         };
         if self.plural.is_none() {
-            let form = |it: &String| named(self.find(context, &key(context, it).0, None)?, it);
-            return english.forms.iter().map(form).collect();
+            // Version 1 has each English form as a text of its own.
+            let translate = |english: &String| {
+                with_placeholders(self.find(context, &key(context, english).0, None)?, english)
+            };
+            return entry.forms.iter().map(translate).collect();
         }
-        let forms = self.texts.get(context)?;
-        let forms = forms.get(&key(context, &english.english).0)?;
+        let forms = self.texts.get(context)?.get(&entry_key)?;
         // Several forms are of no use to a text without a count.
-        let forms = Some(forms).filter(|it| it.len() == 1 || english.forms.len() > 1)?;
-        forms.iter().map(|it| named(it, &english.english)).collect()
+        if forms.len() != 1 && entry.forms.len() <= 1 {
+            return None;
+        }
+        forms
+            .iter()
+            .map(|form| with_placeholders(form, &entry.english))
+            .collect()
     }
 
-    /// Adds a text, unless it is there already, or a form of its translation is empty.
+    /// Adds a text, unless it is there already, or a form of its translation is empty. The language has `forms` plural forms.
     fn add(&mut self, entry: &CatalogueEntry, forms: usize) -> Result<(), String> {
         let count = entry.forms.len();
         if count != 1 && count != forms {
@@ -107,7 +125,7 @@ impl Catalogue {
                 "has {} bytes, and at most {TEXT_MAX} are allowed",
                 form.len()
             )),
-            _ if form.contains(|it| template::number(it).is_some()) => {
+            _ if form.contains(|character| template::hole_number(character).is_some()) => {
                 Err("has a control character, and only visible text is allowed".to_owned())
             }
             Some(names) => with_holes(form, names),
@@ -125,12 +143,11 @@ impl Catalogue {
 impl Translations for Catalogue {
     fn find(&self, context: &str, template: &str, count: Option<u64>) -> Option<&str> {
         let Some(plural) = &self.plural else {
-            let forms = self
-                .texts
-                .get("")?
-                .get(template)
-                .filter(|_| count.is_none());
-            return Some(&forms?[0]);
+            // Version 1 has no contexts, and no translation that depends on a count.
+            return match count {
+                Some(_) => None,
+                None => Some(&self.texts.get("")?.get(template)?[0]),
+            };
         };
         match &self.texts.get(context)?.get(template)?[..] {
             [only] => Some(only),
@@ -139,7 +156,7 @@ impl Translations for Catalogue {
     }
 }
 
-/// What a text is found by, and the names of its placeholders. The words of a story have none, and may have braces.
+/// Returns a text's lookup key (its template), and the names of its placeholders. A story's texts have none, and may have braces.
 pub fn key<'a>(context: &str, english: &'a str) -> (String, Option<Vec<&'a str>>) {
     if [STORY, STORY_TITLE].contains(&context) {
         return (english.to_owned(), None);
@@ -148,21 +165,23 @@ pub fn key<'a>(context: &str, english: &'a str) -> (String, Option<Vec<&'a str>>
     (key, Some(names))
 }
 
-/// A translation in which each placeholder is the hole that has its name in the English text.
-fn with_holes(translation: &str, english: &[&str]) -> Result<String, String> {
+/// The template of a translation, with each hole numbered as the placeholder of the same name is in the English text.
+fn with_holes(translation: &str, english_names: &[&str]) -> Result<String, String> {
     let (template, names) = template::read(translation);
-    if names.len().max(english.len()) > HOLES_MAX {
+    if names.len().max(english_names.len()) > HOLES_MAX {
         return Err(format!(
             "has more than the {HOLES_MAX} placeholders that are allowed"
         ));
     }
     let renumbered = |character| {
-        let Some(name) = template::number(character).map(|number| names[number]) else {
+        let Some(name) = template::hole_number(character).map(|number| names[number]) else {
             return Ok(character);
         };
-        let place = english.iter().position(|each| *each == name);
-        place.map(template::hole).ok_or_else(|| {
-            let known = match english {
+        let index = english_names
+            .iter()
+            .position(|english_name| *english_name == name);
+        index.map(template::hole).ok_or_else(|| {
+            let known = match english_names {
                 [] => "this text has none".to_owned(),
                 names => format!("only these are allowed: {{{}}}", names.join("}, {")),
             };

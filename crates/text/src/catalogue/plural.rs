@@ -1,13 +1,13 @@
-//! Which plural form a language has for a count. The rule is written as gettext's `Plural-Forms`.
+//! Chooses a language's plural form for a count, by a rule in the syntax of gettext's `Plural-Forms` header.
 
 /// The rule of English, and of a catalogue that names none.
 pub const ENGLISH_PLURAL: &str = "nplurals=2; plural=(n != 1);";
 /// Arabic has this many forms, and no language has more.
 const FORMS_MAX: usize = 6;
-/// The length of the longest formula, in bytes. It also limits how deep the reader goes.
+/// The length of the longest formula, in bytes. It also limits the depth of the recursion.
 const FORMULA_MAX: usize = 400;
-/// The operators between two numbers, from the one that binds least. The longer of two that begin alike comes first.
-const LEVELS: [&[&str]; 6] = [
+/// The binary operators, from the lowest precedence to the highest. `<=` comes before `<`, so that it is tried first.
+const OPERATORS_BY_PRECEDENCE: [&[&str]; 6] = [
     &["||"],
     &["&&"],
     &["==", "!="],
@@ -16,17 +16,17 @@ const LEVELS: [&[&str]; 6] = [
     &["*", "/", "%"],
 ];
 
-/// A rule that has been checked.
+/// A validated plural rule.
 #[derive(Debug)]
 pub struct Plural {
     /// How many forms the language has.
     pub forms: usize,
-    /// An expression of C in `n`.
+    /// A C expression in `n` that gives the index of the form.
     formula: String,
 }
 
 impl Plural {
-    /// Reads a rule.
+    /// Parses and validates a rule.
     ///
     /// # Errors
     /// What is wrong with the rule.
@@ -36,7 +36,10 @@ impl Plural {
         let parts = rule.strip_prefix("nplurals=");
         let parts = parts.and_then(|rest| rest.split_once(";plural="));
         let (forms, formula) = parts.ok_or_else(example)?;
-        let forms = forms.parse().ok().filter(|it| (1..=FORMS_MAX).contains(it));
+        let forms = forms
+            .parse()
+            .ok()
+            .filter(|forms| (1..=FORMS_MAX).contains(forms));
         let forms = forms.ok_or_else(|| format!("only 1 to {FORMS_MAX} forms are allowed"))?;
         if formula.len() > FORMULA_MAX {
             return Err(format!("at most {FORMULA_MAX} characters are allowed"));
@@ -56,45 +59,53 @@ impl Plural {
         Ok(plural)
     }
 
-    /// The number of the form for this count, from 0.
+    /// The index of the form for the count `n`. `None` if the formula is malformed or divides by zero.
     pub fn form(&self, n: u64) -> Option<usize> {
         let rest = &self.formula;
-        let mut formula = Formula { rest, n };
-        let form = formula.choice().filter(|_| formula.rest.is_empty())?;
+        let mut evaluator = Evaluator { rest, n };
+        let form = evaluator.conditional()?;
+        if !evaluator.rest.is_empty() {
+            return None;
+        }
         usize::try_from(form).ok()
     }
 }
 
-/// Computes a formula while it reads it. Each step gives `None` for a mistake.
-struct Formula<'a> {
+/// A recursive-descent parser that evaluates a formula as it reads it. Each step returns `None` for an error.
+struct Evaluator<'a> {
     rest: &'a str,
     n: u64,
 }
 
-impl Formula<'_> {
-    fn takes(&mut self, mark: &str) -> bool {
-        let rest = self.rest.strip_prefix(mark);
+impl Evaluator<'_> {
+    /// Skips `token` if it comes next, and returns whether it did.
+    fn consume(&mut self, token: &str) -> bool {
+        let rest = self.rest.strip_prefix(token);
         self.rest = rest.unwrap_or(self.rest);
         rest.is_some()
     }
 
-    fn choice(&mut self) -> Option<u64> {
-        let condition = self.operation(0)?;
-        if !self.takes("?") {
+    /// `condition ? yes : no`, or only the condition.
+    fn conditional(&mut self) -> Option<u64> {
+        let condition = self.binary(0)?;
+        if !self.consume("?") {
             return Some(condition);
         }
-        let yes = self.choice().filter(|_| self.takes(":"))?;
-        let no = self.choice()?;
+        let yes = self.conditional()?;
+        if !self.consume(":") {
+            return None;
+        }
+        let no = self.conditional()?;
         Some(if condition != 0 { yes } else { no })
     }
 
-    fn operation(&mut self, level: usize) -> Option<u64> {
-        let Some(operators) = LEVELS.get(level) else {
-            return self.number();
+    fn binary(&mut self, level: usize) -> Option<u64> {
+        let Some(operators) = OPERATORS_BY_PRECEDENCE.get(level) else {
+            return self.operand();
         };
-        let mut left = self.operation(level + 1)?;
-        while let Some(operator) = operators.iter().find(|it| self.takes(it)) {
-            let right = self.operation(level + 1)?;
+        let mut left = self.binary(level + 1)?;
+        while let Some(operator) = operators.iter().find(|token| self.consume(token)) {
+            let right = self.binary(level + 1)?;
             left = match *operator {
                 "||" => u64::from(left != 0 || right != 0),
                 "&&" => u64::from(left != 0 && right != 0),
@@ -114,15 +125,18 @@ impl Formula<'_> {
         Some(left)
     }
 
-    fn number(&mut self) -> Option<u64> {
-        if self.takes("n") {
+    fn operand(&mut self) -> Option<u64> {
+        if self.consume("n") {
             return Some(self.n);
-        } else if self.takes("!") {
-            return Some(u64::from(self.number()? == 0));
-        } else if self.takes("(") {
-            return self.choice().filter(|_| self.takes(")"));
+        } else if self.consume("!") {
+            return Some(u64::from(self.operand()? == 0));
+        } else if self.consume("(") {
+            let value = self.conditional()?;
+            return self.consume(")").then_some(value);
         }
-        let rest = self.rest.trim_start_matches(|it: char| it.is_ascii_digit());
+        let rest = self
+            .rest
+            .trim_start_matches(|next: char| next.is_ascii_digit());
         let digits = &self.rest[..self.rest.len() - rest.len()];
         self.rest = rest;
         digits.parse().ok()

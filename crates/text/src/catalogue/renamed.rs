@@ -1,19 +1,21 @@
-//! Up to version 1.2.0, stories called their replicas L, F1 and F2. A translation of such a sentence also stands for today's.
+//! Keeps old translations of stories working. Up to version 1.2.0, stories called their replicas L, F1 and F2.
+//! A translation of such a sentence also serves for the one with "the leader", "Follower 1" and "Follower 2".
 
 use super::file::CatalogueEntry;
 use crate::language::STORY;
 
-/// The entry under today's English, if it is a story's sentence with such a name. Version 1 has no contexts.
-pub(super) fn entry(old: &CatalogueEntry) -> Option<CatalogueEntry> {
+/// Returns a copy of the entry with the current names in its English text, if it is a story's sentence with an old name.
+/// The empty context counts too, because format version 1 has no contexts.
+pub(super) fn with_current_names(old: &CatalogueEntry) -> Option<CatalogueEntry> {
     if !["", STORY].contains(&&*old.context) || !old.english.ends_with('.') {
         return None;
     }
     let mut english = String::new();
     for piece in old
         .english
-        .split_inclusive(|it: char| !it.is_alphanumeric())
+        .split_inclusive(|character: char| !character.is_alphanumeric())
     {
-        let word = piece.trim_end_matches(|it: char| !it.is_alphanumeric());
+        let word = piece.trim_end_matches(|character: char| !character.is_alphanumeric());
         english += match word {
             "L" if english.is_empty() || english.ends_with(". ") => "The leader",
             "L" => "the leader",

@@ -1,4 +1,4 @@
-//! Translates a text where it is made, as gettext does. The English template is the key.
+//! Translation of user-visible text, in the style of gettext: the English text in the code is the lookup key.
 //!
 //! ```
 //! use text::{msg, tr, trn};
@@ -15,35 +15,37 @@
 //! assert_eq!(tr(TITLE), "Read your writes");
 //! ```
 //!
-//! A thread speaks English until it calls [`speak`]. What a program reads must be made [`in_english`].
+//! The language belongs to the thread, and is English until [`speak`] is called. Text for programs must be made [`in_english`].
 //!
 //! A sentence is wholly translated or wholly English, also if it is put together from several texts. For that, its parts
 //! must be put together only by the macros and by the functions here, and never by `format!`, `+` or `join`.
+//!
+//! A *story* is a hand-written scenario. Its texts and names are translated only if its title is.
 
-mod speaker;
+mod compose;
 mod tag;
 pub mod template;
 #[cfg(test)]
 mod tests;
-mod words;
+mod translator;
 
 use std::cell::Cell;
 use std::fmt::Display;
 
-pub use speaker::{Translations, speak};
+pub use compose::{capital, either, is_square, joined, listed, sentences, uncapitalised};
 pub use tag::{best_match, catalogues_for};
-pub use words::{capital, either, is_square, joined, listed, sentences, uncapitalised};
+pub use translator::{Translations, speak};
 
 /// The tag of the language that needs no catalogue.
 pub const ENGLISH: &str = "en";
-/// The context of a story's title. A story is translated only if its title is.
+/// The catalogue context of a story's title.
 pub const STORY_TITLE: &str = "story title";
-/// The context of all other words of a story.
+/// The catalogue context of all other texts of a story.
 pub const STORY: &str = "story";
 
-/// What a language does. Only [`speak`] names the code for it, so that a program for English does not contain that.
-trait Speaker {
-    fn plain(&self, context: &str, text: &str) -> Option<&'static str>;
+/// The translating side of the functions below. Only [`speak`] names its implementation, so an English-only program omits it.
+trait Backend {
+    fn translate(&self, context: &str, text: &str) -> Option<&'static str>;
     /// `template` is the English one. `plural` has the count, and the English template for many.
     fn filled(
         &self,
@@ -60,120 +62,132 @@ trait Speaker {
 }
 
 thread_local! {
-    static SPEAKER: Cell<Option<&'static dyn Speaker>> = const { Cell::new(None) };
+    static BACKEND: Cell<Option<&'static dyn Backend>> = const { Cell::new(None) };
 }
 
-/// Whether this thread speaks another language than English.
+/// Whether this thread's language is not English.
 pub fn is_translating() -> bool {
-    SPEAKER.get().is_some()
+    BACKEND.get().is_some()
 }
 
-/// From now on, this thread speaks English.
+/// Sets this thread's language back to English.
 pub fn speak_english() {
-    SPEAKER.set(None);
+    BACKEND.set(None);
 }
 
-/// Makes something in English: a document, a message for a program, or an error about one of these.
+/// Runs `make` with translation switched off: for a document, a message for a program, or an error about one of these.
 pub fn in_english<T>(make: impl FnOnce() -> T) -> T {
-    let speaker = SPEAKER.take();
-    let made = make();
-    SPEAKER.set(speaker);
-    made
+    let backend = BACKEND.take();
+    let result = make();
+    BACKEND.set(backend);
+    result
 }
 
-/// A text that `msg!` has marked, in the language in use.
+/// Translates a text that `msg!` has marked.
 #[inline(never)]
 pub fn tr(text: &str) -> &str {
     tr_in("", text)
 }
 
-/// The same for a text with a context.
+/// Like [`tr()`], for a text with a context.
 #[inline(never)]
 pub fn tr_in<'a>(context: &str, text: &'a str) -> &'a str {
-    let translation = SPEAKER.get().and_then(|it| it.plain(context, text));
+    let translation = BACKEND
+        .get()
+        .and_then(|backend| backend.translate(context, text));
     translation.unwrap_or(text)
 }
 
-/// The same for a text with `{placeholders}`. One that has no argument here stays as it is.
+/// Like [`tr()`], for a text with `{placeholders}`. One without an argument stays as it is.
 pub fn tr_with(text: &str, arguments: &[(&str, &dyn Display)]) -> String {
     let (template, names) = template::read(text);
-    let unknown = Vec::from_iter(names.iter().map(|name| format!("{{{name}}}")));
-    let named = |(name, unknown)| {
-        let found = arguments.iter().find(|(each, _)| each == name);
-        found.map_or(unknown as &dyn Display, |(_, argument)| *argument)
+    let placeholders = Vec::from_iter(names.iter().map(|name| format!("{{{name}}}")));
+    let argument_for = |(name, placeholder)| {
+        let found = arguments
+            .iter()
+            .find(|(argument_name, _)| argument_name == name);
+        found.map_or(placeholder as &dyn Display, |(_, argument)| *argument)
     };
     filled(
         &template,
-        &Vec::from_iter(names.iter().zip(&unknown).map(named)),
+        &Vec::from_iter(names.iter().zip(&placeholders).map(argument_for)),
     )
 }
 
-/// Says that a text is English in every language, as an error about a document is. So a sentence around it stays English.
+/// Marks a text as English in every language, as an error about a document is, so that a sentence around it stays English.
 pub fn untranslated(text: &str) -> &str {
-    if let Some(speaker) = SPEAKER.get() {
-        speaker.untranslated(text);
+    if let Some(backend) = BACKEND.get() {
+        backend.untranslated(text);
     }
     text
 }
 
-/// A text after a change that suits every language, such as a capital letter. It can still be a part of a sentence.
+/// Applies a `change` that suits every language, such as capitalising. The result can still be a part of a sentence.
 pub fn reworded(text: &str, change: &dyn Fn(&str) -> String) -> String {
-    match SPEAKER.get() {
-        Some(speaker) => speaker.reworded(text, change),
+    match BACKEND.get() {
+        Some(backend) => backend.reworded(text, change),
         None => change(text),
     }
 }
 
-/// Says which story is open, and which names and values it has. Its words are translated only if its title is.
-/// So what a user wrote stays as it is, even if the program has the same words.
+/// Sets the open story, by its title and its names and values. If the title has no translation, nothing of the story is
+/// translated. So what a user wrote stays as it is, even if the program has the same words.
 pub fn open_story(title: &str, names: &mut dyn Iterator<Item = &str>) {
-    if let Some(speaker) = SPEAKER.get() {
-        speaker.open_story(title, names);
+    if let Some(backend) = BACKEND.get() {
+        backend.open_story(title, names);
     }
 }
 
-/// The title of a text that has none.
+/// The title of a story that has none.
 pub const UNTITLED: &str = crate::msg!("A figure");
 
-/// The title of any story, as it is shown.
+/// Translates the title of any story, if the catalogue has it.
 pub fn title(title: &str) -> &str {
     if title == UNTITLED {
         return tr(UNTITLED);
     }
-    let translation = SPEAKER.get().and_then(|it| it.plain(STORY_TITLE, title));
+    let translation = BACKEND
+        .get()
+        .and_then(|backend| backend.translate(STORY_TITLE, title));
     translation.unwrap_or(title)
 }
 
-/// What the author of the open story wrote, as it is shown. See [`open_story`].
+/// Translates a text of the open story. See [`open_story`].
 #[inline(never)]
 pub fn story_text(text: &str) -> &str {
-    SPEAKER
+    BACKEND
         .get()
-        .and_then(|it| it.story_text(text))
+        .and_then(|backend| backend.story_text(text))
         .unwrap_or(text)
 }
 
-/// A name or a value of the open story, as it is shown.
+/// Translates a name or a value of the open story.
 #[inline(never)]
 pub fn name(name: &str) -> &str {
-    SPEAKER.get().and_then(|it| it.name(name)).unwrap_or(name)
+    BACKEND
+        .get()
+        .and_then(|backend| backend.name(name))
+        .unwrap_or(name)
 }
 
+/// What `tr!` with placeholders expands to.
 #[doc(hidden)]
 #[inline(never)]
 pub fn filled(template: &str, arguments: &[&dyn Display]) -> String {
     filled_in("", template, arguments)
 }
 
+/// What `tr!` with a context and placeholders expands to.
 #[doc(hidden)]
 #[inline(never)]
 pub fn filled_in(context: &str, template: &str, arguments: &[&dyn Display]) -> String {
-    match SPEAKER.get() {
-        Some(speaker) => speaker.filled(context, template, None, arguments),
+    match BACKEND.get() {
+        Some(backend) => backend.filled(context, template, None, arguments),
         None => template::fill(template, arguments),
     }
 }
 
+/// What `trn!` expands to.
 #[doc(hidden)]
 #[inline(never)]
 pub fn counted(
@@ -184,8 +198,8 @@ pub fn counted(
     arguments: &[&dyn Display],
 ) -> String {
     let template = if count == 1 { one } else { many };
-    match SPEAKER.get() {
-        Some(speaker) => speaker.filled(context, template, Some((count, many)), arguments),
+    match BACKEND.get() {
+        Some(backend) => backend.filled(context, template, Some((count, many)), arguments),
         None => template::fill(template, arguments),
     }
 }

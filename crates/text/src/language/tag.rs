@@ -1,23 +1,23 @@
-//! The tags of languages, such as `es` and `pt-BR`.
+//! Language tags, such as `es` and `pt-BR`: validation, and matching them with the available languages.
 
-/// The names of the catalogues for a language's tag, the most exact one first: `es-MX`, `es`.
+/// Returns the names of the catalogues to try for a tag, the most exact one first: `es-MX`, `es`.
 ///
 /// # Errors
-/// If it is no tag. The error says what is allowed.
+/// If the tag is malformed. The error says what is allowed.
 pub fn catalogues_for(tag: &str) -> Result<Vec<&str>, &'static str> {
-    let first = tag.split('-').next().unwrap_or_default();
-    let is_first =
-        (2..=3).contains(&first.len()) && first.bytes().all(|byte| byte.is_ascii_alphabetic());
-    let is_part = |part: &str| {
-        (1..=8).contains(&part.len()) && part.bytes().all(|byte| byte.is_ascii_alphanumeric())
+    let primary = tag.split('-').next().unwrap_or_default();
+    let is_primary_valid =
+        (2..=3).contains(&primary.len()) && primary.bytes().all(|byte| byte.is_ascii_alphabetic());
+    let is_subtag = |subtag: &str| {
+        (1..=8).contains(&subtag.len()) && subtag.bytes().all(|byte| byte.is_ascii_alphanumeric())
     };
-    if !is_first || tag.len() > 35 || !tag.split('-').all(is_part) {
+    if !is_primary_valid || tag.len() > 35 || !tag.split('-').all(is_subtag) {
         return Err("the tag of a language is allowed, as es or pt-BR");
     }
-    Ok(if first == tag {
+    Ok(if primary == tag {
         vec![tag]
     } else {
-        vec![tag, first]
+        vec![tag, primary]
     })
 }
 
@@ -28,7 +28,7 @@ pub fn best_match<'a>(asked: &[impl AsRef<str>], offered: &[&'a str]) -> Option<
         offered
             .iter()
             .copied()
-            .find(|own| own.eq_ignore_ascii_case(language))
+            .find(|candidate| candidate.eq_ignore_ascii_case(language))
     })
 }
 

@@ -1,4 +1,5 @@
-//! Why a client begins an operation, or where it sends it, if its application decides that.
+//! Extra sentences for the start of an operation, if the scenario's application logic explains it: a handover from another
+//! client, a write that stores what the client has read, or a read policy for this read alone.
 
 use replication::primitives::ids::OpId;
 use replication::scenario::ReadPolicy;
@@ -9,11 +10,11 @@ use text::tr;
 
 use crate::phrases::settings::reads_name;
 
-/// Sentences that follow the one about the operation.
-pub(super) fn words(moment: &Moment<'_>, op: OpId, action: Action) -> String {
+/// Returns the sentences that follow the one about the operation itself. The text may be empty.
+pub(super) fn describe(moment: &Moment<'_>, op: OpId, action: Action) -> String {
     let (scenario, names) = (moment.run.scenario(), moment.names);
     let name = names.client(op.client);
-    let mut said = Vec::new();
+    let mut parts = Vec::new();
     if let Some(handover) = scenario.handover(op) {
         let giver = names.client(handover.from.client);
         let with_token = if handover.carries_token {
@@ -21,10 +22,10 @@ pub(super) fn words(moment: &Moment<'_>, op: OpId, action: Action) -> String {
         } else {
             ""
         };
-        said.push(tr!("{giver} has handed over to {name}{with_token}."));
+        parts.push(tr!("{giver} has handed over to {name}{with_token}."));
     }
     if let Some(source) = scenario.refill_source(op) {
-        said.push(tr!(
+        parts.push(tr!(
             "That is what {name} saw of {key}.",
             key = names.key(source)
         ));
@@ -32,9 +33,9 @@ pub(super) fn words(moment: &Moment<'_>, op: OpId, action: Action) -> String {
     match (action, scenario.own_read_policy(op)) {
         (Action::Read { .. }, Some(ReadPolicy::Leader)) if moment.is_leaderless() => {}
         (Action::Read { .. }, Some(policy)) => {
-            said.push(tr!("This read goes to {whom}.", whom = reads_name(policy)));
+            parts.push(tr!("This read goes to {whom}.", whom = reads_name(policy)));
         }
         _ => {}
     }
-    sentences(&said)
+    sentences(&parts)
 }

@@ -1,4 +1,4 @@
-//! What clients do, see and are told.
+//! Sentences for the trace records of clients: an operation begins, returns a value or ends, or a lagging replica is evicted.
 
 use replication::primitives::ids::{Change, OpId, Value};
 use replication::promise::explain::words::call;
@@ -6,11 +6,12 @@ use replication::trace::{Action, Kind, Outcome};
 use run_index::Moment;
 use text::tr;
 
-use crate::phrases::{added, full_stop};
+use crate::phrases::{full_stop, with_leading_space};
 use crate::quantity::duration;
 use crate::wording::Wording;
 
-pub(super) fn words(moment: &Moment<'_>, kind: &Kind) -> Option<String> {
+/// Returns `None` for other kinds of record, and for the end of a successful read, which its `Saw` records describe.
+pub(super) fn describe(moment: &Moment<'_>, kind: &Kind) -> Option<String> {
     let names = moment.names;
     let sentence = match *kind {
         Kind::Invoked { op, action } => {
@@ -40,12 +41,12 @@ pub(super) fn words(moment: &Moment<'_>, kind: &Kind) -> Option<String> {
         Kind::Ended { op, outcome } => {
             let name = names.client(op.client);
             let write = moment.write_of(op);
-            let request = request(moment, op);
+            let request = request_name(moment, op);
             match outcome {
                 Outcome::Written { .. } => {
                     let for_write = write.map_or(String::new(), |write| {
                         let number = write.0;
-                        added(&tr!(context: "after “hears “done””", "for #{number}"))
+                        with_leading_space(&tr!(context: "after “hears “done””", "for #{number}"))
                     });
                     tr!("{name} hears “done”{for_write}.")
                 }
@@ -105,8 +106,8 @@ fn describe_change(moment: &Moment<'_>, key: &str, change: Change) -> String {
     }
 }
 
-/// "write #3", or "read".
-pub fn request(moment: &Moment<'_>, op: OpId) -> String {
+/// An operation as a noun: "write #3", or "read".
+pub(crate) fn request_name(moment: &Moment<'_>, op: OpId) -> String {
     match moment.write_of(op) {
         Some(write) => {
             tr!(context: "noun: a client’s request", "write #{number}", number = write.0)

@@ -1,16 +1,16 @@
-//! What happens to replicas, links and disks, and how they recover.
+//! Sentences for the trace records of faults and recoveries: crashes, pauses, clock skew, cut and slow links, backups.
 
 use replication::trace::Kind;
 use run_index::Moment;
 use text::tr;
 
 use crate::phrases::full_stop;
-use crate::phrases::places::{ahead, cut_off, places};
+use crate::phrases::places::{ahead, describe_cut, places};
 use crate::quantity::{duration, timestamp};
 
-pub(super) fn words(moment: &Moment<'_>, kind: &Kind) -> Option<String> {
+pub(super) fn describe(moment: &Moment<'_>, kind: &Kind) -> Option<String> {
     let name = |node| moment.names.node(node);
-    let sides = |from, to| (places(moment, from, to), places(moment, to, from));
+    let name_sides = |from, to| (places(moment, from, to), places(moment, to, from));
     let sentence = match *kind {
         Kind::Crashed {
             node,
@@ -37,18 +37,18 @@ pub(super) fn words(moment: &Moment<'_>, kind: &Kind) -> Option<String> {
             from,
             to,
             both_ways: true,
-        } => full_stop(&cut_off(moment, from, to)),
+        } => full_stop(&describe_cut(moment, from, to)),
         Kind::Cut { from, to, .. } => {
-            let (from, to) = sides(from, to);
+            let (from, to) = name_sides(from, to);
             tr!("All messages from {from} to {to} are lost from now on.")
         }
         Kind::Healed { from, to } if from == to => tr!("All links work again.").to_owned(),
         Kind::Healed { from, to } => {
-            let (from, to) = sides(from, to);
+            let (from, to) = name_sides(from, to);
             tr!("The links between {from} and {to} work again.")
         }
         Kind::Slowed { from, to, by_us } => {
-            let (from, to) = sides(from, to);
+            let (from, to) = name_sides(from, to);
             match by_us {
                 0 => tr!("Messages between {from} and {to} are as fast as usual again."),
                 by_us => {

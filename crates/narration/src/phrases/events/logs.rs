@@ -1,4 +1,6 @@
-//! What happens to a log: entries are persisted, shown, committed and discarded.
+//! Sentences for the trace records about a replica's log: entries are persisted, applied, committed or trimmed.
+//!
+//! In a sentence, "#3" is the number of a write.
 
 use replication::primitives::ids::{PartitionId, Position, WriteId};
 use replication::scenario::Ack;
@@ -6,17 +8,17 @@ use replication::trace::{Kind, Record};
 use run_index::Moment;
 use text::tr;
 
-use crate::phrases::added;
+use crate::phrases::with_leading_space;
 use crate::wording::Wording;
 
-pub(super) fn words(moment: &Moment<'_>, record: &Record) -> Option<String> {
+pub(super) fn describe(moment: &Moment<'_>, record: &Record) -> Option<String> {
     let name = |node| moment.names.node(node);
     let sentence = match record.kind {
         Kind::Persisted { node, write, .. } => {
             tr!(
                 "{who} persisted {entry}.",
                 who = name(node),
-                entry = entry(moment, write)
+                entry = entry_name(moment, write)
             )
         }
         Kind::Applied {
@@ -24,7 +26,7 @@ pub(super) fn words(moment: &Moment<'_>, record: &Record) -> Option<String> {
             partition,
             position,
         } => {
-            let writes = up_to(moment, partition, position);
+            let writes = describe_log_prefix(moment, partition, position);
             tr!("{who} now shows {writes}.", who = name(node))
         }
         Kind::Committed {
@@ -32,9 +34,9 @@ pub(super) fn words(moment: &Moment<'_>, record: &Record) -> Option<String> {
             partition,
             position,
         } => {
-            let writes = up_to(moment, partition, position);
-            let is_set = matches!(moment.run.settings().ack, Ack::InSync { .. });
-            let who = if is_set && moment.options().ack_high_watermark {
+            let writes = describe_log_prefix(moment, partition, position);
+            let uses_in_sync_set = matches!(moment.run.settings().ack, Ack::InSync { .. });
+            let who = if uses_in_sync_set && moment.options().ack_high_watermark {
                 tr!("the in-sync set")
             } else {
                 tr!("a majority")
@@ -51,7 +53,7 @@ pub(super) fn words(moment: &Moment<'_>, record: &Record) -> Option<String> {
         } => tr!(
             "{who} drops its log{of_partition} up to entry {number}. A replica that needs these entries gets a snapshot.",
             who = name(node),
-            of_partition = of(moment, partition),
+            of_partition = partition_suffix(moment, partition),
             number = position.index
         ),
         Kind::Installed {
@@ -59,7 +61,7 @@ pub(super) fn words(moment: &Moment<'_>, record: &Record) -> Option<String> {
             partition,
             position,
         } => {
-            let writes = up_to(moment, partition, position);
+            let writes = describe_log_prefix(moment, partition, position);
             tr!("{who} installs a snapshot of {writes}.", who = name(node))
         }
         Kind::Stopped { node, .. }
@@ -77,7 +79,7 @@ pub(super) fn words(moment: &Moment<'_>, record: &Record) -> Option<String> {
         } => tr!(
             "{who} can’t apply {entry}, which is in another version’s format: it stops.",
             who = name(node),
-            entry = entry_at(moment, partition, position)
+            entry = entry_name_at(moment, partition, position)
         ),
         Kind::Evaluated {
             node,
@@ -88,7 +90,7 @@ pub(super) fn words(moment: &Moment<'_>, record: &Record) -> Option<String> {
         } => tr!(
             "{who} runs {entry} itself: {key} is {value} there.",
             who = name(node),
-            entry = entry_at(moment, partition, position),
+            entry = entry_name_at(moment, partition, position),
             key = moment.names.key(key),
             value = moment.value_text(value)
         ),
@@ -108,19 +110,23 @@ pub(super) fn words(moment: &Moment<'_>, record: &Record) -> Option<String> {
     Some(sentence)
 }
 
-/// " of partition 2"; nothing if there is only one.
-pub(super) fn of(moment: &Moment<'_>, partition: PartitionId) -> String {
+/// " of partition 2", or nothing if there is only one partition.
+pub(super) fn partition_suffix(moment: &Moment<'_>, partition: PartitionId) -> String {
     match moment.structure.partitions {
         0 | 1 => String::new(),
-        _ => added(
+        _ => with_leading_space(
             &tr!(context: "after a replica’s name, “leader”, “leads”, “log” or “everything”", "of partition {number}", number = partition.0 + 1),
         ),
     }
 }
 
-/// "everything up to #3": each partition has a log of its own.
-pub(super) fn up_to(moment: &Moment<'_>, partition: PartitionId, position: Position) -> String {
-    let of_partition = of(moment, partition);
+/// A partition's log up to `position`: "everything up to #3".
+pub(super) fn describe_log_prefix(
+    moment: &Moment<'_>,
+    partition: PartitionId,
+    position: Position,
+) -> String {
+    let of_partition = partition_suffix(moment, partition);
     match write_at(moment, partition, position) {
         Some(write) => tr!("everything{of_partition} up to #{number}", number = write.0),
         None => tr!(
@@ -130,7 +136,7 @@ pub(super) fn up_to(moment: &Moment<'_>, partition: PartitionId, position: Posit
     }
 }
 
-fn entry_at(moment: &Moment<'_>, partition: PartitionId, position: Position) -> String {
+fn entry_name_at(moment: &Moment<'_>, partition: PartitionId, position: Position) -> String {
     match write_at(moment, partition, position) {
         Some(write) => format!("#{}", write.0),
         None => tr!(context: "of a log", "entry {number}", number = position.index),
@@ -141,7 +147,8 @@ fn write_at(moment: &Moment<'_>, partition: PartitionId, position: Position) -> 
     moment.index.writes.first_append(partition, position)?.write
 }
 
-pub(super) fn entry(moment: &Moment<'_>, write: Option<WriteId>) -> String {
+/// Names a log entry by its write: "#3". An entry without a write is a no-op.
+pub(super) fn entry_name(moment: &Moment<'_>, write: Option<WriteId>) -> String {
     match write {
         Some(write) => format!("#{}", write.0),
         None if moment.is_multi_leader() => tr!("an empty entry").to_owned(),

@@ -1,26 +1,23 @@
-//! What happens to messages, and how each kind is called.
+//! Sentences for the trace records about a message (it arrives, is lost or is delayed), and the name of each kind of message.
 
 use replication::primitives::ids::WriteId;
 use replication::trace::{Kind, MessageKind, Record};
 use run_index::{Message, Moment};
 use text::tr;
 
-use super::logs::up_to;
+use super::logs::describe_log_prefix;
 use crate::quantity::timestamp;
 use crate::wording::Wording;
 
-/// What happened to the message that caused the record.
-pub(super) fn words(moment: &Moment<'_>, record: &Record) -> Option<String> {
+/// Describes what happened to a message. The record's `cause` is the sending of that message.
+pub(super) fn describe(moment: &Moment<'_>, record: &Record) -> Option<String> {
     let (_, message) = moment.message(record.cause?)?;
-    let (from, to) = (
-        moment.place_name(message.from),
-        moment.place_name(message.to),
-    );
-    let fate = match record.kind {
+    let [from, to] = [message.from, message.to].map(|place| moment.place_name(place));
+    let outcome = match record.kind {
         Kind::Delivered if moment.refuses_vote(record) => {
             return Some(tr!("{to} gives {from} no vote: its own log is newer."));
         }
-        Kind::Delivered => return delivered(moment, &message),
+        Kind::Delivered => return describe_delivery(moment, &message),
         Kind::Lost { cut: true } => {
             tr!(context: "what happens to a message, after its name", "was lost: the link is cut")
                 .to_owned()
@@ -43,18 +40,16 @@ pub(super) fn words(moment: &Moment<'_>, record: &Record) -> Option<String> {
         _ => return None,
     };
     let message = describe_message(moment, &message);
-    Some(tr!("{message} from {from} to {to} {fate}."))
+    Some(tr!("{message} from {from} to {to} {fate}.", fate = outcome))
 }
 
-/// An acknowledgement that counts but does not decide anything yet.
-fn delivered(moment: &Moment<'_>, message: &Message) -> Option<String> {
-    let (from, to) = (
-        moment.place_name(message.from),
-        moment.place_name(message.to),
-    );
+/// Describes the arrival of a reply, such as an acknowledgement or a vote. Other arrivals have no sentence.
+fn describe_delivery(moment: &Moment<'_>, message: &Message) -> Option<String> {
+    let [from, to] = [message.from, message.to].map(|place| moment.place_name(place));
     match message.kind {
         MessageKind::Ack => {
-            let writes = up_to(moment, message.carries.partition?, message.carries.upto?);
+            let writes =
+                describe_log_prefix(moment, message.carries.partition?, message.carries.upto?);
             Some(tr!("{to} hears that {from} has {writes}."))
         }
         MessageKind::Stored => {
@@ -80,7 +75,7 @@ fn delivered(moment: &Moment<'_>, message: &Message) -> Option<String> {
     }
 }
 
-/// A message, as the subject of a sentence: "The message with #3".
+/// Names a message as the subject of a sentence: "The message with #3".
 pub fn describe_message(moment: &Moment<'_>, message: &Message) -> String {
     match message.kind {
         _ if message.carries_no_op() && moment.is_multi_leader() => {
@@ -93,21 +88,21 @@ pub fn describe_message(moment: &Moment<'_>, message: &Message) -> String {
             tr!("The question “Are you there?”").to_owned()
         }
         MessageKind::Told if moment.is_leaderless() => tr!("The “I am here”").to_owned(),
-        kind => kind_words(kind, moment.write_carried(message)),
+        kind => message_kind_name(kind, moment.write_carried(message)),
     }
 }
 
-/// The words for a kind of message, with the number of the write that it carries.
-pub fn kind_words(kind: MessageKind, write: Option<WriteId>) -> String {
+/// Names a kind of message, with the number of the write that it carries.
+pub(crate) fn message_kind_name(kind: MessageKind, write: Option<WriteId>) -> String {
     let number = write.map(|write| format!("#{}", write.0));
-    let request = |request: &str| match &number {
+    let with_number = |request: &str| match &number {
         Some(number) => {
             tr!(context: "a request, and the number of its write", "{request} {number}")
         }
         None => request.to_owned(),
     };
     match kind {
-        MessageKind::Write => request(tr!("The request to write")),
+        MessageKind::Write => with_number(tr!("The request to write")),
         MessageKind::Read => tr!("The request to read").to_owned(),
         MessageKind::Done => match &number {
             Some(number) => tr!("The “done” for {number}"),
@@ -155,7 +150,7 @@ pub fn kind_words(kind: MessageKind, write: Option<WriteId>) -> String {
         MessageKind::Certify if write.is_none() => {
             tr!("The request for a place in the order").to_owned()
         }
-        MessageKind::Certify => request(tr!("The request to certify")),
+        MessageKind::Certify => with_number(tr!("The request to certify")),
         MessageKind::Certified => tr!("The reply with a place in the order").to_owned(),
         MessageKind::Ack
         | MessageKind::Stored

@@ -1,5 +1,9 @@
-//! One plain sentence for a record: for stepping, the live region and the event log.
+//! Describes a trace record in one sentence: for stepping through a run, for screen readers, and for the event log.
+//!
+//! [`words`] dispatches on the kind of record to the submodules.
 
+use replication::primitives::ids::NodeId;
+use replication::primitives::time::SimTime;
 use replication::run::Run;
 use replication::trace::{Kind, Seq};
 use run_index::{Moment, is_skipped_by_stepping};
@@ -7,38 +11,39 @@ use text::language::sentences;
 use text::tr;
 
 use crate::index::NarrationIndex;
-use crate::phrases::settings::changed;
-use crate::quantity::duration;
+use crate::phrases::settings_changes::describe_settings_change;
+use crate::quantity::{duration, timestamp};
 
 mod applications;
 mod clients;
-mod copies;
 mod faults;
 mod leaders;
 mod logs;
 mod messages;
 mod requests;
 mod vectors;
+mod versions;
 
-pub(crate) use clients::request;
+pub(crate) use clients::request_name;
 
 pub use leaders::has_stepped_down;
-pub use messages::{describe_message, kind_words};
+pub use messages::describe_message;
+pub(crate) use messages::message_kind_name;
 
-/// What happened, in one sentence. `None` if the sentence of a later record covers it.
+/// Describes record `seq` in one sentence. `None` if a later record's sentence covers it.
 pub fn event_words(run: &dyn Run, index: &NarrationIndex, seq: Seq) -> Option<String> {
     words(&Moment::new(run, index), seq)
 }
 
-/// The same for a log, which has no picture beside it. So it also tells who asks whom, why a request is turned away,
-/// and who leads at the start.
+/// Like [`event_words`], for a text log that has no picture beside it. It also says where a request goes, why it is
+/// rejected, and who leads at the start.
 pub fn log_words(run: &dyn Run, index: &NarrationIndex, seq: Seq) -> Option<String> {
     let moment = Moment::new(run, index);
-    words(&moment, seq).or_else(|| requests::words(&moment, moment.record(seq)?))
+    words(&moment, seq).or_else(|| requests::describe(&moment, moment.record(seq)?))
 }
 
-/// The most important event since a record, in a sentence, for people who can't be told everything. Of several, it is
-/// the newest one. Without `since`, only the last record counts. The result also has the last record that it covers.
+/// Describes the most important event after record `since`, up to the cursor; of equally important ones, the newest.
+/// Without `since`, only the last event counts. Also returns the last record considered, to pass as the next `since`.
 /// `None` if nothing is new.
 pub fn foremost_event(
     run: &dyn Run,
@@ -46,18 +51,19 @@ pub fn foremost_event(
     since: Option<Seq>,
 ) -> Option<(Seq, String)> {
     let moment = Moment::new(run, index);
-    let loud = index.events.stops();
-    let so_far = &loud[..loud.partition_point(|seq| seq.index() < moment.happened)];
-    let last = *so_far.last()?;
-    let from = since.unwrap_or(Seq(last.0.saturating_sub(1)));
-    let fresh = &so_far[so_far.partition_point(|seq| *seq <= from)..];
-    let weight = |seq: &&Seq| moment.record(**seq).map(|record| weight(&record.kind));
-    let foremost = fresh.iter().max_by_key(weight)?;
-    Some((last, words(&moment, *foremost)?))
+    let stops = index.events.stops();
+    let past = &stops[..stops.partition_point(|seq| seq.index() < moment.happened)];
+    let last = *past.last()?;
+    let since = since.unwrap_or(Seq(last.0.saturating_sub(1)));
+    let new = &past[past.partition_point(|seq| *seq <= since)..];
+    let most_important = new
+        .iter()
+        .max_by_key(|seq| moment.record(**seq).map(|record| importance(&record.kind)))?;
+    Some((last, words(&moment, *most_important)?))
 }
 
-/// How important an event is for the story. What people do and hear is important, and so is what happens to machines.
-fn weight(kind: &Kind) -> u8 {
+/// Higher is more important: what clients do and receive, and what happens to machines.
+fn importance(kind: &Kind) -> u8 {
     match kind {
         Kind::Acknowledged { .. }
         | Kind::Saw { .. }
@@ -91,45 +97,47 @@ fn weight(kind: &Kind) -> u8 {
     }
 }
 
-/// What a crash left on a disk that had not flushed its cache.
-pub(crate) fn unflushed(
+/// Says that a crash has lost what the disk had not flushed.
+pub(crate) fn describe_unflushed_loss(
     moment: &Moment<'_>,
-    node: replication::primitives::ids::NodeId,
-    as_of: replication::primitives::time::SimTime,
+    node: NodeId,
+    flushed_at: SimTime,
 ) -> String {
     tr!(
         "{who} last flushed its disk at {time}: what came after that is gone there.",
         who = moment.names.node(node),
-        time = crate::quantity::timestamp(as_of.0)
+        time = timestamp(flushed_at.0)
     )
 }
 
+/// Like [`event_words`], for a caller that already has a [`Moment`].
 pub fn words(moment: &Moment<'_>, seq: Seq) -> Option<String> {
     let record = moment.record(seq)?;
-    if let Some(words) = vectors::words(moment, record) {
-        return Some(words);
+    if let Some(sentence) = vectors::describe(moment, record) {
+        return Some(sentence);
     }
     if is_skipped_by_stepping(record, moment.run.records()) && !moment.refuses_vote(record) {
         return None;
     }
     let kind = &record.kind;
     match kind {
+        // With a cause, this is a crash that lost unflushed data. Without one, it is a restored backup.
         Kind::Restored { node, as_of } if record.cause.is_some() => {
-            Some(unflushed(moment, *node, *as_of))
+            Some(describe_unflushed_loss(moment, *node, *as_of))
         }
         Kind::Sent { .. } | Kind::Appended { .. } => None,
         Kind::Invoked { op, action } => Some(sentences(&[
-            clients::words(moment, kind)?,
-            applications::words(moment, *op, *action),
+            clients::describe(moment, kind)?,
+            applications::describe(moment, *op, *action),
         ])),
         Kind::Saw { .. } | Kind::Ended { .. } | Kind::Evicted { .. } | Kind::LetBack { .. } => {
-            clients::words(moment, kind)
+            clients::describe(moment, kind)
         }
         Kind::Delivered
         | Kind::Lost { .. }
         | Kind::Undelivered
         | Kind::Dropped
-        | Kind::Delayed { .. } => messages::words(moment, record),
+        | Kind::Delayed { .. } => messages::describe(moment, record),
         Kind::Persisted { .. }
         | Kind::Applied { .. }
         | Kind::Committed { .. }
@@ -137,7 +145,7 @@ pub fn words(moment: &Moment<'_>, seq: Seq) -> Option<String> {
         | Kind::Installed { .. }
         | Kind::Stopped { .. }
         | Kind::Evaluated { .. }
-        | Kind::Recognised { .. } => logs::words(moment, record),
+        | Kind::Recognised { .. } => logs::describe(moment, record),
         Kind::Suspected { .. }
         | Kind::Promoted { .. }
         | Kind::SteppedDown { .. }
@@ -148,7 +156,7 @@ pub fn words(moment: &Moment<'_>, seq: Seq) -> Option<String> {
         | Kind::BackInSync { .. }
         | Kind::Standby { .. }
         | Kind::Discarded { .. }
-        | Kind::InSync { .. } => leaders::words(moment, record),
+        | Kind::InSync { .. } => leaders::describe(moment, record),
         Kind::Stored { .. }
         | Kind::Served { .. }
         | Kind::Acknowledged { .. }
@@ -156,7 +164,7 @@ pub fn words(moment: &Moment<'_>, seq: Seq) -> Option<String> {
         | Kind::HintKept { .. }
         | Kind::HintGone { .. }
         | Kind::TombstoneGone { .. }
-        | Kind::Conflict { .. } => copies::words(moment, kind),
+        | Kind::Conflict { .. } => versions::describe(moment, kind),
         Kind::Crashed { .. }
         | Kind::Restarted { .. }
         | Kind::Paused { .. }
@@ -168,8 +176,8 @@ pub fn words(moment: &Moment<'_>, seq: Seq) -> Option<String> {
         | Kind::BackedUp { .. }
         | Kind::Restored { .. }
         | Kind::NothingToRestore { .. }
-        | Kind::Ordered { .. } => faults::words(moment, kind),
-        Kind::Changed { script } => Some(changed(moment, *script)),
+        | Kind::Ordered { .. } => faults::describe(moment, kind),
+        Kind::Changed { script } => Some(describe_settings_change(moment, *script)),
         Kind::Rested { since } => {
             let quiet = duration(record.at.since_us(*since));
             Some(tr!("Nothing has changed for {quiet}."))

@@ -1,4 +1,5 @@
-//! Who asks whom, and why a request is turned away. On the page the picture shows this.
+//! Sentences that only the text log needs, because the web app's picture shows these things: where a request goes,
+//! why it is rejected, and who leads at the start.
 
 use replication::primitives::ids::Place;
 use replication::trace::{Kind, MessageKind, Record};
@@ -8,18 +9,17 @@ use text::tr;
 use super::{leaders, messages};
 use crate::wording::Wording;
 
-/// What only a reader without the picture has to be told.
-pub(super) fn words(moment: &Moment<'_>, record: &Record) -> Option<String> {
+pub(super) fn describe(moment: &Moment<'_>, record: &Record) -> Option<String> {
     match record.kind {
-        Kind::Sent { .. } => asked(moment, &Message::of(record)?),
-        Kind::Delivered => turned_away(moment, &moment.message(record.cause?)?.1),
-        // Says who leads at the start.
-        Kind::Promoted { .. } => leaders::words(moment, record),
+        Kind::Sent { .. } => describe_request(moment, &Message::of(record)?),
+        Kind::Delivered => describe_rejection(moment, &moment.message(record.cause?)?.1),
+        // The initial leader.
+        Kind::Promoted { .. } => leaders::describe(moment, record),
         _ => None,
     }
 }
 
-fn asked(moment: &Moment<'_>, message: &Message) -> Option<String> {
+fn describe_request(moment: &Moment<'_>, message: &Message) -> Option<String> {
     let is_request = match message.kind {
         MessageKind::Write | MessageKind::Read | MessageKind::Store | MessageKind::Fetch => true,
         // Without an operation, the client only asks how far the replicas are behind.
@@ -29,16 +29,13 @@ fn asked(moment: &Moment<'_>, message: &Message) -> Option<String> {
     let from_client = matches!(message.from, Place::Client(_));
     (is_request && from_client).then(|| {
         let request = messages::describe_message(moment, message);
-        let (from, to) = (
-            moment.place_name(message.from),
-            moment.place_name(message.to),
-        );
+        let [from, to] = [message.from, message.to].map(|place| moment.place_name(place));
         tr!("{request} goes from {from} to {to}.")
     })
 }
 
-fn turned_away(moment: &Moment<'_>, message: &Message) -> Option<String> {
-    let does = match message.kind {
+fn describe_rejection(moment: &Moment<'_>, message: &Message) -> Option<String> {
+    let reason = match message.kind {
         MessageKind::NotLeader if moment.run.scenario().is_chain() => {
             tr!(context: "said of a replica", "is not at that end of the chain")
         }
@@ -52,9 +49,6 @@ fn turned_away(moment: &Moment<'_>, message: &Message) -> Option<String> {
         MessageKind::Refused => tr!(context: "said of a replica", "reaches too few copies"),
         _ => return None,
     };
-    let (from, to) = (
-        moment.place_name(message.from),
-        moment.place_name(message.to),
-    );
-    Some(tr!("{to} hears that {from} {does}."))
+    let [from, to] = [message.from, message.to].map(|place| moment.place_name(place));
+    Some(tr!("{to} hears that {from} {does}.", does = reason))
 }

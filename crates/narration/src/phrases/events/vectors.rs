@@ -1,4 +1,5 @@
-//! The vectors of writes, and the writes that wait for others.
+//! Sentences for trace records in runs with vector clocks or version vectors: a stored write or a read with its vector,
+//! and a write that a replica holds back until those that it depends on have arrived.
 
 use replication::trace::{Kind, Record};
 use run_index::Moment;
@@ -9,8 +10,8 @@ use super::clients;
 use crate::vectors::VectorWording;
 use crate::wording::Wording;
 
-/// The sentence for a record, if it has to do with a vector.
-pub(super) fn words(moment: &Moment<'_>, record: &Record) -> Option<String> {
+/// Returns `None` if the record involves neither a vector nor a held-back write.
+pub(super) fn describe(moment: &Moment<'_>, record: &Record) -> Option<String> {
     match record.kind {
         Kind::Stored { newest: true, .. } => {
             let (node, write, vector) = moment.stored_vector(record)?;
@@ -21,7 +22,7 @@ pub(super) fn words(moment: &Moment<'_>, record: &Record) -> Option<String> {
         }
         Kind::Saw { held, .. } if moment.has_version_vectors() => {
             let vector = moment.version_vector_text(held.version?)?;
-            let seen = clients::words(moment, &record.kind)?;
+            let seen = clients::describe(moment, &record.kind)?;
             Some(sentences(&[seen, tr!("Its version is {vector}.")]))
         }
         Kind::Delivered => {

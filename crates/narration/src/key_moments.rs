@@ -1,4 +1,4 @@
-//! The key moments of a story, at which the player can stop.
+//! The key moments of a run: the times at which the player can stop.
 
 use replication::primitives::ordered::sort_by_key;
 use replication::primitives::time::SimTime;
@@ -6,52 +6,55 @@ use replication::run::Run;
 use run_index::{first_relevant_violations, is_cluster_change};
 
 use crate::index::NarrationIndex;
-use crate::story_lines::{has_own_lines, timed_lines};
+use crate::story_lines::{has_authored_lines, timed_lines};
 
-/// Something this close to another moment is seen with it, so it gets no stop of its own. In microseconds.
-const NEAR_US: u64 = 200_000;
+/// Moments at most this far apart are seen together, so they share one stop.
+const MERGE_DISTANCE_US: u64 = 200_000;
 
-/// The key moments of a run, as far as it is known: the start, each new line of the narration, the first violation of
-/// each promise that the story is about, and the end. If there is no narration, as after a visitor's change, the list
-/// also has each crash and restart, each cut and healed link, and each new leader.
+/// Returns the key moments of the simulated part of a run, sorted: the start, each line of the narration, the first
+/// violation of each promise that the story is about, and the end. If there is no authored narration, as after a
+/// visitor's edit, the list also has each crash and restart, each cut and healed link, and each new leader.
 pub fn beats(run: &dyn Run, index: &NarrationIndex) -> Vec<SimTime> {
     let records = run.records();
-    let broken = first_relevant_violations(run)
+    let violations = first_relevant_violations(run)
         .filter_map(|violation| Some(records.get(violation.at.index())?.at));
-    let turns = index
+    let cluster_changes = index
         .events
         .state_changes()
         .iter()
         .filter_map(|seq| records.get(seq.index()))
-        .filter(|record| !has_own_lines(run, index) && is_cluster_change(&record.kind))
+        .filter(|record| !has_authored_lines(run, index) && is_cluster_change(&record.kind))
         .map(|record| record.at);
     let end = run.ended().map(|(_, at)| at);
-    let mut beats: Vec<SimTime> = std::iter::once(SimTime::ZERO)
+    let mut moments: Vec<SimTime> = std::iter::once(SimTime::ZERO)
         .chain(timed_lines(run, index).into_iter().map(|(at, _)| at))
-        .chain(broken)
-        .chain(turns)
+        .chain(violations)
+        .chain(cluster_changes)
         .chain(end)
         .collect();
-    sort_by_key(&mut beats, |at| (0, at.0));
-    beats.dedup();
-    beats
+    sort_by_key(&mut moments, |at| (0, at.0));
+    moments.dedup();
+    moments
 }
 
-/// The key moments of two runs that share a cursor: those of the first run, the moment at which the runs diverge, and
-/// those of the second run that are not close to one of these.
+/// Merges the key moments of two runs that are played together: those of the first run, the time at which the runs
+/// diverge, and those of the second run that are not close to one of these.
 pub fn beats_of_both(
     first: Vec<SimTime>,
-    parting: Option<SimTime>,
+    divergence: Option<SimTime>,
     second: Vec<SimTime>,
 ) -> Vec<SimTime> {
-    let mut beats = first;
-    for beat in parting.into_iter().chain(second) {
-        if beats.iter().all(|other| other.0.abs_diff(beat.0) > NEAR_US) {
-            beats.push(beat);
+    let mut moments = first;
+    for candidate in divergence.into_iter().chain(second) {
+        if moments
+            .iter()
+            .all(|other| other.0.abs_diff(candidate.0) > MERGE_DISTANCE_US)
+        {
+            moments.push(candidate);
         }
     }
-    sort_by_key(&mut beats, |at| (0, at.0));
-    beats
+    sort_by_key(&mut moments, |at| (0, at.0));
+    moments
 }
 
 #[cfg(test)]
@@ -63,7 +66,7 @@ mod tests {
 
     use super::*;
 
-    fn beats_of(scenario: Scenario) -> Vec<u64> {
+    fn moments_of(scenario: Scenario) -> Vec<u64> {
         let seed = scenario.seed;
         let mut run = run::open(Arc::new(scenario), seed);
         run.seek(SimTime(u64::MAX));
@@ -76,11 +79,11 @@ mod tests {
     #[test]
     fn of_two_runs_what_happens_at_about_one_time_is_one_stop() {
         let ms = |all: &[u64]| all.iter().map(|ms| SimTime(ms * 1_000)).collect::<Vec<_>>();
-        let both = |parting: &[u64]| {
-            let parting = ms(parting).first().copied();
+        let both = |divergence: &[u64]| {
+            let divergence = ms(divergence).first().copied();
             beats_of_both(
                 ms(&[0, 1_000, 1_100, 9_000]),
-                parting,
+                divergence,
                 ms(&[0, 1_150, 4_000, 9_000]),
             )
         };
@@ -94,9 +97,9 @@ mod tests {
         let document = include_bytes!("../../../scenarios/leader-crash-async.json");
         let mut scenario = Scenario::from_bytes(document).unwrap();
         let crash_us = 3_040_000;
-        let narrated = beats_of(scenario.clone());
+        let narrated = moments_of(scenario.clone());
         scenario.narration.clear();
-        let bare = beats_of(scenario);
+        let bare = moments_of(scenario);
         let near = |beats: &[u64]| beats.iter().any(|at| at.abs_diff(crash_us) < 2_000);
         assert!(near(&narrated) && near(&bare), "{narrated:?} {bare:?}");
         assert!(bare.len() > 4, "{bare:?}");

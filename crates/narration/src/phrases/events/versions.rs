@@ -1,4 +1,5 @@
-//! What a replica does with a version of a key, and with a write that it keeps for another replica.
+//! Sentences for the trace records about versions of a key: stored, read, acknowledged, or in conflict. Also for hints
+//! (writes kept for a replica that is down) and tombstones. In a sentence, "#3" is the number of a write.
 
 use replication::trace::{Kept, Kind};
 use run_index::Moment;
@@ -6,7 +7,7 @@ use text::tr;
 
 use crate::wording::Wording;
 
-pub(super) fn words(moment: &Moment<'_>, kind: &Kind) -> Option<String> {
+pub(super) fn describe(moment: &Moment<'_>, kind: &Kind) -> Option<String> {
     let name = |node| moment.names.node(node);
     let sentence = match *kind {
         Kind::Stored {
@@ -15,18 +16,11 @@ pub(super) fn words(moment: &Moment<'_>, kind: &Kind) -> Option<String> {
             newest,
             ..
         } => {
+            let (who, number) = (name(node), write.0);
             if newest {
-                tr!(
-                    "{who} stored #{number}.",
-                    who = name(node),
-                    number = write.0
-                )
+                tr!("{who} stored #{number}.")
             } else {
-                tr!(
-                    "{who} got #{number}, but keeps its own value, which is newer.",
-                    who = name(node),
-                    number = write.0
-                )
+                tr!("{who} got #{number}, but keeps its own value, which is newer.")
             }
         }
         Kind::Served {
@@ -51,19 +45,16 @@ pub(super) fn words(moment: &Moment<'_>, kind: &Kind) -> Option<String> {
                 number = write.0
             )
         }
-        Kind::Doubted { node, of, gone } => {
-            if gone {
-                tr!(
-                    "{who} considers {other} down.",
-                    who = name(node),
-                    other = name(of)
-                )
+        Kind::Doubted {
+            node,
+            of: other,
+            gone: is_down,
+        } => {
+            let (who, other) = (name(node), name(other));
+            if is_down {
+                tr!("{who} considers {other} down.")
             } else {
-                tr!(
-                    "{who} hears that {other} is back.",
-                    who = name(node),
-                    other = name(of)
-                )
+                tr!("{who} hears that {other} is back.")
             }
         }
         Kind::HintKept {
@@ -103,8 +94,9 @@ pub(super) fn words(moment: &Moment<'_>, kind: &Kind) -> Option<String> {
             came,
             kept,
         } => {
+            // `there` is the write that the replica had, and `came` the one that has arrived.
             let (there, came) = (there.0, came.0);
-            let fate = match kept {
+            let resolution = match kept {
                 Kept::There => tr!("#{there} stays, #{came} is dropped."),
                 Kept::Came => tr!("#{came} wins, #{there} is dropped."),
                 Kept::Both => tr!("both stay, side by side.").to_owned(),
@@ -113,6 +105,7 @@ pub(super) fn words(moment: &Moment<'_>, kind: &Kind) -> Option<String> {
             };
             tr!(
                 "At {replica}, #{there} and #{came} of {key} are in conflict, as neither had seen the other: {fate}",
+                fate = resolution,
                 replica = name(node),
                 key = moment.names.key(key)
             )

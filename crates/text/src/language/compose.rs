@@ -1,28 +1,31 @@
-//! Puts texts together, in the language in use.
+//! Composes lists and sentences, and changes their capitalisation, in the current language.
 
 use super::reworded;
 use crate::tr;
 
 /// "A", "A and B", "A, B and C".
 pub fn listed<T: AsRef<str>>(items: &[T]) -> String {
-    list(&strs(items), &|most, last| tr!("{most} and {last}"))
+    join_list(&as_strs(items), &|most, last| tr!("{most} and {last}"))
 }
 
 /// "A", "A or B", "A, B or C".
 pub fn either<T: AsRef<str>>(items: &[T]) -> String {
-    list(&strs(items), &|most, last| tr!("{most} or {last}"))
+    join_list(&as_strs(items), &|most, last| tr!("{most} or {last}"))
 }
 
 /// The parts of one sentence, with a template such as `|a, b| tr!("{a}; {b}")` between each two.
 pub fn joined<T: AsRef<str>>(parts: &[T], join: &dyn Fn(&str, &str) -> String) -> String {
-    fold(&strs(parts), join)
+    fold(&as_strs(parts), join)
 }
 
-/// Whole sentences, one after the other. Empty ones are left out. Each has its own language.
-pub fn sentences<T: AsRef<str>>(all: &[T]) -> String {
+/// Joins whole sentences with spaces, leaving out empty ones. Each may be in another language.
+pub fn sentences<T: AsRef<str>>(texts: &[T]) -> String {
     let mut text = String::new();
-    for sentence in strs(all).into_iter().filter(|it| !it.is_empty()) {
-        // These marks have their space in them.
+    for sentence in as_strs(texts)
+        .into_iter()
+        .filter(|sentence| !sentence.is_empty())
+    {
+        // No space follows Chinese punctuation.
         if !text.is_empty() && !text.ends_with(['。', '！', '？']) {
             text.push(' ');
         }
@@ -49,14 +52,14 @@ pub fn uncapitalised(text: &str) -> String {
     })
 }
 
-fn strs<T: AsRef<str>>(items: &[T]) -> Vec<&str> {
+fn as_strs<T: AsRef<str>>(items: &[T]) -> Vec<&str> {
     items.iter().map(AsRef::as_ref).collect()
 }
 
-fn list(items: &[&str], end: &dyn Fn(&str, &str) -> String) -> String {
+fn join_list(items: &[&str], join_last: &dyn Fn(&str, &str) -> String) -> String {
     let comma = |most: &str, next: &str| tr!(context: "list", "{most}, {next}");
     match items {
-        [most @ .., last] if !most.is_empty() => end(&fold(most, &comma), last),
+        [most @ .., last] if !most.is_empty() => join_last(&fold(most, &comma), last),
         _ => items.concat(),
     }
 }
@@ -66,10 +69,10 @@ fn fold(parts: &[&str], join: &dyn Fn(&str, &str) -> String) -> String {
         return String::new();
     };
     let first = (*first).to_owned();
-    rest.iter().fold(first, |all, next| join(&all, next))
+    rest.iter().fold(first, |text, next| join(&text, next))
 }
 
-/// Whether a character is of a script whose characters are squares, and stand without spaces.
+/// Whether a character is Chinese, Japanese, Korean or full-width: as wide as it is high.
 pub fn is_square(character: char) -> bool {
     matches!(character, '\u{2e80}'..='\u{d7af}' | '\u{f900}'..='\u{faff}' | '\u{ff00}'..='\u{ffef}' | '\u{20000}'..='\u{3ffff}')
 }

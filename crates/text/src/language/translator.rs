@@ -1,44 +1,46 @@
-//! Makes texts in another language, and keeps each sentence in one language.
+//! The backend that translates, and keeps each sentence in one language.
 //!
-//! A text is a plain `String` as soon as it is made. So the speaker remembers the texts that it has just made, each with
-//! its English. If a template or one of its arguments has no translation, the whole text is made from the English ones.
+//! A translated text is a plain `String`, which may become an argument of another template. So the translator remembers
+//! its recent outputs, each with its English original. If a template or one of its arguments has no translation, the whole
+//! text is made from the English originals.
 
 use std::cell::{Cell, RefCell};
 use std::collections::HashMap;
 use std::fmt::Display;
 use std::mem;
 
-use super::template::{fill, in_order};
-use super::{SPEAKER, STORY, STORY_TITLE, Speaker};
+use super::template::{fill, renumber_holes};
+use super::{BACKEND, Backend, STORY, STORY_TITLE};
 
-/// At least this many of the last texts are remembered. A sentence is made right after its parts.
-const REMEMBERED: usize = 4096;
+/// At least this many recent texts are remembered. That is enough, because a sentence is made right after its parts.
+const GENERATION_SIZE: usize = 4096;
 
 /// The translations of one language.
 pub trait Translations {
-    /// The translation of a [template](super::template::read). A hole in it has the number of the English hole that it
-    /// stands for. With a count, `template` is the English plural, and the answer is the form for that count.
+    /// Returns the translation of a [template](super::template). Each of its holes (numbered placeholders) has the number
+    /// of the English hole that it stands for. With a count, `template` is the English plural, and the result is the form for
+    /// that count.
     fn find(&self, context: &str, template: &str, count: Option<u64>) -> Option<&str>;
 }
 
-/// Texts as they were made. `None` stands for one that has no translation, and so is English.
-type Made = HashMap<String, Option<String>>;
+/// Maps each output to its English original. `None` marks an output that has no translation, and so is English itself.
+type Originals = HashMap<String, Option<String>>;
 
 thread_local! {
     static TRANSLATIONS: Cell<Option<&'static dyn Translations>> = const { Cell::new(None) };
-    /// The last texts, and those before them.
-    static MADE: RefCell<[Made; 2]> = RefCell::default();
+    /// Two generations: the current one, and the one before it.
+    static RECENT: RefCell<[Originals; 2]> = RefCell::default();
     static IS_STORY_TRANSLATED: Cell<bool> = const { Cell::new(false) };
     /// The names and values of the open story, each with its translation.
     static NAMES: RefCell<HashMap<String, Option<&'static str>>> = RefCell::default();
 }
 
-/// From now on, this thread makes its texts in this language.
+/// Sets this thread's language.
 pub fn speak(translations: &'static dyn Translations) {
     TRANSLATIONS.set(Some(translations));
-    MADE.take();
+    RECENT.take();
     Translator.open_story("", &mut [].into_iter());
-    SPEAKER.set(Some(&Translator));
+    BACKEND.set(Some(&Translator));
 }
 
 fn find(context: &str, template: &str, count: Option<u64>) -> Option<&'static str> {
@@ -46,23 +48,29 @@ fn find(context: &str, template: &str, count: Option<u64>) -> Option<&'static st
 }
 
 fn remember(text: &str, english: Option<&str>) {
-    MADE.with_borrow_mut(|[last, before]| {
-        if last.get(text).map(Option::as_deref) == Some(english) {
+    RECENT.with_borrow_mut(|[current, previous]| {
+        if current.get(text).map(Option::as_deref) == Some(english) {
             return;
         }
-        if last.len() >= REMEMBERED {
-            *before = mem::take(last);
+        if current.len() >= GENERATION_SIZE {
+            *previous = mem::take(current);
         }
-        last.insert(text.to_owned(), english.map(str::to_owned));
+        current.insert(text.to_owned(), english.map(str::to_owned));
     });
 }
 
-/// The English of a text, or `None` if it has no translation. A name or a number is the same in every language.
+/// The English original of a text, or `None` if it has no translation. A name or a number is the same in every language.
 fn english_of(text: &str) -> Option<String> {
-    let is_name = NAMES.with_borrow(|names| names.get(text) == Some(&None));
-    let made = |made: &[Made; 2]| made.iter().find_map(|made| made.get(text)).cloned();
-    let made = MADE.with_borrow(made).filter(|_| !is_name);
-    made.unwrap_or_else(|| Some(text.to_owned()))
+    if NAMES.with_borrow(|names| names.get(text) == Some(&None)) {
+        return Some(text.to_owned());
+    }
+    let remembered = RECENT.with_borrow(|generations| {
+        generations
+            .iter()
+            .find_map(|originals| originals.get(text))
+            .cloned()
+    });
+    remembered.unwrap_or_else(|| Some(text.to_owned()))
 }
 
 /// A template without words only joins texts, and needs no translation.
@@ -77,8 +85,8 @@ fn fill_with<'a>(template: &str, arguments: impl Iterator<Item = &'a String>) ->
 
 struct Translator;
 
-impl Speaker for Translator {
-    fn plain(&self, context: &str, text: &str) -> Option<&'static str> {
+impl Backend for Translator {
+    fn translate(&self, context: &str, text: &str) -> Option<&'static str> {
         let translation = find(context, text, None);
         match translation {
             // A title is a name: it may stand in a sentence of any language.
@@ -97,35 +105,39 @@ impl Speaker for Translator {
         plural: Option<(u64, &str)>,
         arguments: &[&dyn Display],
     ) -> String {
-        let shown = Vec::from_iter(arguments.iter().map(ToString::to_string));
-        let english = Vec::from_iter(shown.iter().map(|argument| english_of(argument)));
-        let each = english.iter().zip(&shown);
-        let each = each.map(|(english, shown)| english.as_ref().unwrap_or(shown));
-        let in_english = fill_with(template, each);
+        let rendered = Vec::from_iter(arguments.iter().map(ToString::to_string));
+        let english = Vec::from_iter(rendered.iter().map(|argument| english_of(argument)));
+        let english_arguments = (english.iter().zip(&rendered))
+            .map(|(english, rendered)| english.as_ref().unwrap_or(rendered));
+        let english_text = fill_with(template, english_arguments);
         let translated = |template: &str, count| {
-            let (key, numbers) = in_order(template);
+            let (key, numbers) = renumber_holes(template);
             let translation = find(context, &key, count);
             let translation = translation.or((!has_words(&key)).then_some(&key))?;
-            let is_whole = numbers.iter().all(|number| english[*number].is_some());
-            is_whole.then(|| fill_with(translation, numbers.iter().map(|it| &shown[*it])))
+            let are_arguments_translated = numbers.iter().all(|number| english[*number].is_some());
+            are_arguments_translated
+                .then(|| fill_with(translation, numbers.iter().map(|number| &rendered[*number])))
         };
         // A catalogue without plural forms has each English form as a text of its own.
         let counted = plural.and_then(|(count, many)| translated(many, Some(count)));
         match counted.or_else(|| translated(template, None)) {
             Some(text) => {
-                remember(&text, Some(&in_english));
+                remember(&text, Some(&english_text));
                 text
             }
             None => {
-                remember(&in_english, None);
-                in_english
+                remember(&english_text, None);
+                english_text
             }
         }
     }
 
     fn reworded(&self, text: &str, change: &dyn Fn(&str) -> String) -> String {
         let changed = change(text);
-        remember(&changed, english_of(text).map(|it| change(&it)).as_deref());
+        remember(
+            &changed,
+            english_of(text).map(|english| change(&english)).as_deref(),
+        );
         changed
     }
 
@@ -143,7 +155,7 @@ impl Speaker for Translator {
     }
 
     fn story_text(&self, text: &str) -> Option<&'static str> {
-        find(STORY, text, None).filter(|_| IS_STORY_TRANSLATED.get())
+        IS_STORY_TRANSLATED.get().then(|| find(STORY, text, None))?
     }
 
     fn name(&self, name: &str) -> Option<&'static str> {

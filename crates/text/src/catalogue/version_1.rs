@@ -1,0 +1,107 @@
+//! Supports catalogues of format version 1, in which one entry also translates similar texts.
+//!
+//! These are: each of its sentences; the entry with or without a capital letter or a full stop; a single word after a
+//! placeholder ("{} entries"); and a clause that begins with punctuation, after a placeholder.
+
+use super::file::CatalogueEntry;
+use crate::language::{capital, in_english, uncapitalised};
+
+/// What may follow the mark at the end of a sentence.
+const CLOSING_MARKS: [char; 4] = ['”', '」', ')', '）'];
+
+/// Returns the entries that `entries` imply.
+pub(super) fn implied_entries(entries: &[CatalogueEntry]) -> Vec<CatalogueEntry> {
+    // Pairs of an English text and its translation.
+    let mut texts: Vec<(&str, &str)> = (entries.iter())
+        .filter_map(|entry| Some((entry.english.as_str(), entry.forms.first()?.as_str())))
+        .filter(|(_, translation)| !translation.is_empty())
+        .collect();
+    for (english, translation) in texts.clone() {
+        let (english, translation) = (split_sentences(english), split_sentences(translation));
+        if english.len() > 1 && english.len() == translation.len() {
+            texts.extend(english.into_iter().zip(translation));
+        }
+    }
+    // The translation of "{1}." shows the language's full stop.
+    let stop = (texts.iter())
+        .find(|(english, _)| *english == "{1}.")
+        .map_or(".", |(_, translation)| {
+            translation.trim_start_matches("{1}")
+        });
+    let mut implied = Vec::new();
+    let mut add = |english: String, translation: String| {
+        implied.push(CatalogueEntry {
+            context: String::new(),
+            english,
+            forms: vec![translation],
+        });
+    };
+    for &(english, translation) in &texts {
+        add(english.to_owned(), translation.to_owned());
+    }
+    for (english, translation) in texts {
+        // The full stop is removed if there is one, and added otherwise.
+        let (toggled_english, toggled_translation) = match english.strip_suffix('.') {
+            Some(without_stop) => (
+                without_stop.to_owned(),
+                translation.trim_end_matches(stop).to_owned(),
+            ),
+            None => (format!("{english}."), format!("{translation}{stop}")),
+        };
+        for (english, translation) in [
+            (english, translation),
+            (&toggled_english, &toggled_translation),
+        ] {
+            // Another language may be in use while this one is read.
+            in_english(|| {
+                add(capital(english), capital(translation));
+                add(uncapitalised(english), uncapitalised(translation));
+            });
+        }
+        if english.starts_with([',', ':', ';']) {
+            add(format!("{{}}{english}"), format!("{{}}{translation}"));
+        } else if !english.contains(' ') {
+            add(format!("{{}} {english}"), format!("{{}} {translation}"));
+        }
+    }
+    implied
+}
+
+/// Where each sentence of a text begins, in bytes.
+fn sentence_starts(text: &str) -> Vec<usize> {
+    let mut starts = vec![0];
+    let mut is_quoted = false;
+    for (offset, next) in text.char_indices() {
+        let before = &text[..offset];
+        if !next.is_whitespace() && !CLOSING_MARKS.contains(&next) && !is_quoted {
+            let trimmed = before.trim_end();
+            let may_begin_sentence = trimmed.len() < before.len() && !next.is_lowercase();
+            // A question in quotation marks is a value or a name, and the sentence goes on.
+            let has_stop = trimmed.ends_with(['.', '?', '!']) || trimmed.ends_with(".)");
+            if may_begin_sentence && has_stop
+                || ends_with_cjk_stop(trimmed)
+                || before.ends_with('\n')
+            {
+                starts.push(offset);
+            }
+        }
+        is_quoted = next == '“' || is_quoted && next != '”';
+    }
+    starts
+}
+
+/// The sentences of a text, without the spaces between them.
+fn split_sentences(text: &str) -> Vec<&str> {
+    let starts = sentence_starts(text);
+    let ends = starts.iter().copied().skip(1).chain([text.len()]);
+    let sentences = starts.iter().zip(ends);
+    sentences
+        .map(|(start, end)| text[*start..end].trim())
+        .collect()
+}
+
+/// Whether a text ends with a Chinese full stop, question mark or exclamation mark, which no space follows.
+fn ends_with_cjk_stop(text: &str) -> bool {
+    let text = text.strip_suffix('）').unwrap_or(text);
+    text.ends_with(['。', '！', '？'])
+}
