@@ -1,7 +1,7 @@
-//! The backups that exist: a small strip below the stage, and a sentence.
+//! The backups that exist at the cursor, as the rows of a small strip below the stage and as a sentence.
 
 use narration::quantity::{listed, timestamp};
-use replication::run::Run;
+use replication::run::{BackupView, Run};
 use replication::trace::Kind;
 use run_index::Moment;
 use text::{tr, trn};
@@ -16,22 +16,22 @@ pub struct BackupStrip {
     pub rows: Vec<BackupRow>,
     /// One sentence about them: "2 backups are kept, the newest of 3.000 s."
     pub words: String,
-    /// Its colour: bad if the last backup failed.
+    /// The colour of the sentence: bad if the last backup failed.
     pub tone: Tone,
 }
 
 /// One backup.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct BackupRow {
-    /// When it was made, in microseconds.
+    /// When the backup was made, in microseconds.
     pub at_us: u64,
-    /// The same in words: "3.000 s".
+    /// The formatted time: "3.000 s".
     pub at: String,
-    /// Whether there is a copy.
+    /// Whether the backup succeeded.
     pub worked: bool,
     /// ✓ or ✗.
     pub mark: &'static str,
-    /// In words: "3.000 s: there is a copy", "3.000 s: failed, and nobody was told".
+    /// The time and the result: "3.000 s: there is a copy", "3.000 s: failed, and nobody was told".
     pub words: String,
 }
 
@@ -40,62 +40,60 @@ pub fn backup_strip(run: &dyn Run, index: &SceneIndex) -> Option<BackupStrip> {
     strip(&Moment::new(run, index))
 }
 
-pub(crate) fn words(moment: &Moment<'_>) -> Option<String> {
+/// The strip's sentence, for the text alternative.
+pub(super) fn summary(moment: &Moment<'_>) -> Option<String> {
     strip(moment).map(|strip| strip.words)
 }
 
 fn strip(moment: &Moment<'_>) -> Option<BackupStrip> {
-    let kept = moment.run.backups();
+    let backups = moment.run.backups();
     let last = moment.last_state_change(|kind| matches!(kind, Kind::BackedUp { .. }));
-    if kept.is_empty() && last.is_none() && moment.run.settings().backups.is_none() {
+    if backups.is_empty() && last.is_none() && moment.run.settings().backups.is_none() {
         return None;
     }
-    let row = |backup: &replication::run::BackupView| {
+    let row = |backup: &BackupView| {
         let at = timestamp(backup.at.0);
-        let (mark, fate) = if backup.worked {
+        let (mark, result) = if backup.worked {
             ("✓", tr!("there is a copy"))
         } else {
             ("✗", tr!("failed, and nobody was told"))
         };
         BackupRow {
             at_us: backup.at.0,
-            words: tr!("{at}: {fate}"),
+            words: tr!("{at}: {fate}", fate = result),
             at,
             worked: backup.worked,
             mark,
         }
     };
-    let rows: Vec<BackupRow> = kept.iter().map(row).collect();
-    let failed = matches!(
-        last.map(|record| record.kind),
-        Some(Kind::BackedUp { worked: false, .. })
-    );
-    let good: Vec<&str> = rows
-        .iter()
-        .filter(|row| row.worked)
-        .map(|row| row.at.as_str())
-        .collect();
-    let (words, tone) = match (good.len() as u64, failed) {
-        (0, true) => (
-            tr!("There is no backup: they fail, and nobody is told.").to_owned(),
-            Tone::Bad,
-        ),
-        (0, false) => (tr!("There is no backup yet.").to_owned(), Tone::Muted),
-        (kept, failed) => {
-            let last_failed = if failed {
-                tr!("; the last one failed, and nobody was told")
-            } else {
-                ""
-            };
-            let tone = if failed { Tone::Bad } else { Tone::Ok };
-            let words = trn!(
-                kept,
-                "{kept} backup is kept, of {times}{last_failed}.",
-                "{kept} backups are kept, of {times}{last_failed}.",
-                times = listed(&good)
-            );
-            (words, tone)
-        }
+    let rows: Vec<BackupRow> = backups.iter().map(row).collect();
+    let has_failed =
+        last.is_some_and(|record| matches!(record.kind, Kind::BackedUp { worked: false, .. }));
+    let successful = rows.iter().filter(|row| row.worked);
+    let times: Vec<&str> = successful.map(|row| row.at.as_str()).collect();
+    let kept = times.len() as u64;
+    let (summary, tone) = if kept > 0 {
+        let (last_failed, tone) = if has_failed {
+            (tr!("; the last one failed, and nobody was told"), Tone::Bad)
+        } else {
+            ("", Tone::Ok)
+        };
+        let summary = trn!(
+            kept,
+            "{kept} backup is kept, of {times}{last_failed}.",
+            "{kept} backups are kept, of {times}{last_failed}.",
+            times = listed(&times)
+        );
+        (summary, tone)
+    } else if has_failed {
+        let summary = tr!("There is no backup: they fail, and nobody is told.");
+        (summary.to_owned(), Tone::Bad)
+    } else {
+        (tr!("There is no backup yet.").to_owned(), Tone::Muted)
     };
-    Some(BackupStrip { rows, words, tone })
+    Some(BackupStrip {
+        rows,
+        words: summary,
+        tone,
+    })
 }

@@ -1,14 +1,14 @@
 //! The buttons on the stage: one click lets a person write or read, crashes or restarts a node, cuts or heals a wire.
 //!
-//! They are no part of the picture, so a recording or a saved picture has none. The page shows those with an icon, those
-//! of an idle person and all of live traffic only when the visitor points, taps or tabs. Icons take the room that texts leave, and cover none.
+//! Buttons are no part of the picture, so a recording or a saved picture has none. The page shows icon buttons, those of an
+//! idle person and those of live traffic only when the visitor points, taps or tabs. Icons never cover a text.
 
 use replication::primitives::ids::{ClientId, NodeId, Place};
 use text::language::capital;
 use text::tr;
 
 use super::pen::{Pen, Style};
-use super::picture::Stage;
+use super::picture::{Stage, Wire};
 use crate::shapes::geometry::{Point, Rect, path};
 use crate::shapes::label::{Face, TextAnchor, lines};
 use crate::shapes::shape::{Form, Shape};
@@ -27,20 +27,20 @@ pub enum Press {
     Restart(NodeId),
     /// Cuts a node off from another one, or from everybody.
     Cut(NodeId, Option<NodeId>),
-    /// Heals that.
+    /// Undoes a [`Press::Cut`].
     Heal(NodeId, Option<NodeId>),
 }
 
 /// A button on the stage.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Button {
-    /// What it does.
+    /// The action.
     pub press: Press,
-    /// Its classes in style sheets.
+    /// The CSS classes.
     pub class: &'static str,
-    /// Where it reacts to clicks and taps.
+    /// The area that reacts to clicks and taps.
     pub rect: Rect,
-    /// Its shapes.
+    /// The shapes to draw.
     pub shapes: Vec<Shape>,
     /// What a screen reader says: "Crash F1".
     pub aria: String,
@@ -49,8 +49,8 @@ pub struct Button {
 /// The radius of a button with an icon.
 const ICON_R: f64 = 9.5;
 
-/// Where along a wire its button is tried.
-const ALONG: [f64; 7] = [0.5, 0.62, 0.38, 0.74, 0.26, 0.84, 0.16];
+/// The candidate positions of a button on a wire, as fractions of its length, the best first.
+const WIRE_POSITIONS: [f64; 7] = [0.5, 0.62, 0.38, 0.74, 0.26, 0.84, 0.16];
 
 impl Button {
     /// The buttons Write and Read of a person, side by side in an area.
@@ -60,12 +60,12 @@ impl Button {
         area: Rect,
         class: &'static str,
     ) -> [Button; 2] {
-        let button = |column, press, word, aria| {
+        let button = |column, press, label, aria| {
             let rect = area.cell(2, 1, column).inset(0.25 * sizes.gap, 0.0);
             let mut pen = Pen::new(sizes);
             pen.rect("face", rect, 0.8 * sizes.gap);
             let style = Style(Face::Title, sizes.small, "t-ink");
-            pen.text(style, rect.grown(4.0), TextAnchor::Middle, word);
+            pen.text(style, rect.grown(4.0), TextAnchor::Middle, label);
             Button {
                 press,
                 class,
@@ -85,7 +85,7 @@ impl Button {
     }
 
     /// A round button with the icon of what it does.
-    pub(crate) fn round(press: Press, at: Point, aria: String) -> Button {
+    pub(crate) fn round(press: Press, centre: Point, aria: String) -> Button {
         const POWER: &str = "M# #m0-5v4.5m-2.8-2.7a4.3 4.3 0 1 0 5.6 0";
         const SCISSORS: &str =
             "M# #m-3.2-5l5 7.2a1.6 1.6 0 1 0 .1-.1M# #m3.2-5l-5 7.2a1.6 1.6 0 1 1-.1-.1";
@@ -99,17 +99,20 @@ impl Button {
         Button {
             press,
             class,
-            rect: Rect::around(at, TARGET, TARGET),
+            rect: Rect::around(centre, TARGET, TARGET),
             shapes: vec![
-                Shape::new("face", Form::Circle(at, ICON_R)),
-                Shape::path("sign", path(icon, &[at.x, at.y, at.x, at.y])),
+                Shape::new("face", Form::Circle(centre, ICON_R)),
+                Shape::path(
+                    "sign",
+                    path(icon, &[centre.x, centre.y, centre.x, centre.y]),
+                ),
             ],
             aria,
         }
     }
 }
 
-/// The button that crashes or restarts a node, with its name.
+/// The action and the accessible name of the button that crashes or restarts a node.
 pub(crate) fn crash_or_restart(node: NodeId, replica: &str, is_up: bool) -> (Press, String) {
     if is_up {
         (Press::Crash(node), capital(&tr!("crash {replica}")))
@@ -118,7 +121,7 @@ pub(crate) fn crash_or_restart(node: NodeId, replica: &str, is_up: bool) -> (Pre
     }
 }
 
-/// The button that cuts a node off from everybody, or heals that, with its name.
+/// The action and the accessible name of the button that cuts a node off from everybody, or heals that.
 pub(crate) fn cut_or_heal(node: NodeId, replica: &str, is_cut: bool) -> (Press, String) {
     if is_cut {
         (Press::Heal(node, None), tr!("Heal the links of {replica}"))
@@ -131,14 +134,14 @@ impl Stage {
     /// The buttons, in the order in which the keyboard reaches them. A button that would cover another one is left
     /// out, because the menus offer the same.
     pub fn buttons(&self) -> Vec<Button> {
-        let m = &self.layout.sizes;
-        let mut all: Vec<Button> = Vec::new();
-        // On a very crowded stage they would cover the copies.
-        if m.line < 0.5 * TARGET {
-            return all;
+        let sizes = &self.layout.sizes;
+        let mut buttons: Vec<Button> = Vec::new();
+        // On a very crowded stage they would cover the replicas.
+        if sizes.line < 0.5 * TARGET {
+            return buttons;
         }
-        for (i, (person, seat)) in self.people.iter().zip(&self.layout.people).enumerate() {
-            if seat.buttons.h == 0.0 {
+        for (i, (person, areas)) in self.people.iter().zip(&self.layout.people).enumerate() {
+            if areas.buttons.h == 0.0 {
                 continue;
             }
             let class = if person.is_idle {
@@ -147,119 +150,109 @@ impl Stage {
                 "button"
             };
             let person = (ClientId(i as u8), &*person.name);
-            all.extend(Button::of_person(m, person, seat.buttons, class));
+            buttons.extend(Button::of_person(sizes, person, areas.buttons, class));
         }
-        let shapes = self
-            .actors()
-            .flat_map(|actor| &actor.shapes)
-            .chain(&self.signs);
-        let is_text =
-            |it: &&Shape| matches!(it.form, Form::Text(..)) || it.class.starts_with("tag-body");
-        let mut texts: Vec<Rect> = shapes.filter(is_text).filter_map(Shape::bounds).collect();
-        // The cross of a cut stays in sight too.
-        let cuts = self.wires.iter().filter(|wire| wire.is_cut);
-        texts.extend(cuts.map(|wire| Rect::around(wire.curve.at(0.5), m.chip_r, m.chip_r)));
+        let keep_visible = self.keep_visible();
         for (i, node) in self.nodes.iter().enumerate() {
-            let (press, aria) = crash_or_restart(NodeId(i as u8), &node.name, node.up);
-            let (corner, body) = (self.layout.nodes[i].switch(), node.rect);
-            let left = Point::new(body.x - ICON_R, body.centre().y);
-            let mut places = [
+            let action = crash_or_restart(NodeId(i as u8), &node.name, node.up);
+            let corner = self.layout.nodes[i].switch();
+            let left = Point::new(node.rect.x - ICON_R, node.rect.centre().y);
+            let candidates = [
                 corner,
                 corner.moved(6.0, -6.0),
                 corner.moved(0.0, -8.0),
                 left,
-            ]
-            .into_iter();
-            _ = places.any(|at| self.add_icon(&mut all, &texts, press, at, &aria));
+            ];
+            self.add_icon(&mut buttons, &keep_visible, action, &candidates);
         }
-        let name = |node: NodeId| &self.nodes[usize::from(node.0)].name;
-        for wire in self.wires.iter().filter(|wire| wire.stands) {
-            let is_direct = wire.link == (wire.from, wire.to);
-            let (node, other) = match (wire.from, wire.to) {
-                (Place::Node(one), Place::Node(other)) => (one, Some(other)),
-                (Place::Node(copy), Place::Client(ClientId(0))) if !is_direct => (copy, None),
-                _ => continue,
-            };
-            let (press, aria) = match (wire.is_cut, other) {
-                (false, Some(to)) => (
-                    Press::Cut(node, other),
-                    tr!(
-                        "Cut {replica} from {other}",
-                        replica = name(node),
-                        other = name(to)
-                    ),
-                ),
-                (true, Some(to)) => {
-                    let aria = tr!(
-                        "Heal the link between {replica} and {other}",
-                        replica = name(node),
-                        other = name(to)
-                    );
-                    (Press::Heal(node, other), aria)
-                }
-                (is_cut, None) => cut_or_heal(node, name(node), is_cut),
-            };
-            let mut places = ALONG.iter().map(|t| wire.curve.at(1.0 - t));
-            _ = places.any(|at| self.add_icon(&mut all, &texts, press, at, &aria));
+        for wire in self.wires.iter().filter(|wire| wire.is_permanent) {
+            if let Some(action) = self.wire_action(wire) {
+                let candidates = WIRE_POSITIONS.map(|t| wire.curve.at(1.0 - t));
+                self.add_icon(&mut buttons, &keep_visible, action, &candidates);
+            }
         }
-        all
+        buttons
     }
 
-    /// If people have no buttons: words that say how to make them act, where the last one has no screen yet.
+    /// The areas that no icon may cover: texts, tags, and the crosses on cut wires.
+    fn keep_visible(&self) -> Vec<Rect> {
+        let shapes = self.actors().flat_map(|actor| &actor.shapes);
+        let is_text = |shape: &&Shape| {
+            matches!(shape.form, Form::Text(..)) || shape.class.starts_with("tag-body")
+        };
+        let texts = shapes.chain(&self.signs).filter(is_text);
+        let side = self.layout.sizes.chip_r;
+        let cuts = self.wires.iter().filter(|wire| wire.is_cut);
+        let crosses = cuts.map(|wire| Rect::around(wire.curve.at(0.5), side, side));
+        texts.filter_map(Shape::bounds).chain(crosses).collect()
+    }
+
+    /// The action and the accessible name of a wire's button, if it has one.
+    fn wire_action(&self, wire: &Wire) -> Option<(Press, String)> {
+        let name = |node: NodeId| &self.nodes[usize::from(node.0)].name;
+        let is_via_hidden_proxy = wire.link != (wire.from, wire.to);
+        match (wire.from, wire.to) {
+            (Place::Node(from), Place::Node(to)) => {
+                let (replica, other) = (name(from), name(to));
+                Some(if wire.is_cut {
+                    let aria = tr!("Heal the link between {replica} and {other}");
+                    (Press::Heal(from, Some(to)), aria)
+                } else {
+                    let aria = tr!("Cut {replica} from {other}");
+                    (Press::Cut(from, Some(to)), aria)
+                })
+            }
+            (Place::Node(node), Place::Client(ClientId(0))) if is_via_hidden_proxy => {
+                Some(cut_or_heal(node, name(node), wire.is_cut))
+            }
+            _ => None,
+        }
+    }
+
+    /// If people have no buttons: a hint on how to make them act, in the space of the last person's future screen.
     pub fn invitation(&self) -> Vec<Shape> {
-        let m = &self.layout.sizes;
-        let mut pen = Pen::new(m);
-        if let Some((person, seat)) = self.people.last().zip(self.layout.people.last())
+        let sizes = &self.layout.sizes;
+        let mut pen = Pen::new(sizes);
+        if let Some((person, areas)) = self.people.last().zip(self.layout.people.last())
             && person.is_idle
-            && seat.buttons.h == 0.0
+            && areas.buttons.h == 0.0
         {
+            let (hint, screen) = (tr!("Tap a person to write or read"), areas.screen);
             let lines = lines(
-                tr!("Tap a person to write or read"),
+                hint,
                 Face::Plain,
-                m.small,
-                seat.screen.w.min(10.0 * m.small),
+                sizes.small,
+                screen.w.min(10.0 * sizes.small),
             );
-            let all = Rect::around(
-                seat.screen.centre(),
-                seat.screen.w,
-                lines.len() as f64 * m.line,
-            );
+            let block = Rect::around(screen.centre(), screen.w, lines.len() as f64 * sizes.line);
             for (row, line) in lines.iter().enumerate() {
-                pen.note(
-                    "t-muted",
-                    all.cell(1, lines.len(), row),
-                    TextAnchor::Middle,
-                    line,
-                );
+                let rect = block.cell(1, lines.len(), row);
+                pen.note("t-muted", rect, TextAnchor::Middle, line);
             }
         }
         pen.shapes
     }
 
-    /// Adds a round button with an icon, if that place is free.
+    /// Adds a round button at the first of the `candidates` that is free, if any is.
     fn add_icon(
         &self,
-        all: &mut Vec<Button>,
-        texts: &[Rect],
-        press: Press,
-        at: Point,
-        aria: &str,
-    ) -> bool {
+        buttons: &mut Vec<Button>,
+        keep_visible: &[Rect],
+        (press, aria): (Press, String),
+        candidates: &[Point],
+    ) {
+        let is_on_wire = matches!(press, Press::Cut(..) | Press::Heal(..));
+        let is_blocked = |centre: Point| {
+            let rect = Rect::around(centre, TARGET, TARGET);
+            let face = Rect::around(centre, 2.0 * ICON_R, 2.0 * ICON_R);
+            buttons.iter().any(|other| other.rect.overlaps(rect))
+                || keep_visible.iter().any(|area| area.overlaps(face))
+                || (is_on_wire && self.actors().any(|actor| actor.rect.overlaps(rect)))
+        };
         let stage = self.layout.stage.grown(-0.5 * TARGET);
-        let at = Point::new(
-            at.x.min(stage.right()).max(stage.x),
-            at.y.min(stage.bottom()).max(stage.y),
-        );
-        let rect = Rect::around(at, TARGET, TARGET);
-        let on_a_wire = matches!(press, Press::Cut(..) | Press::Heal(..));
-        let face = Rect::around(at, 2.0 * ICON_R, 2.0 * ICON_R);
-        if all.iter().any(|other| other.rect.overlaps(rect))
-            || texts.iter().any(|text| text.overlaps(face))
-            || (on_a_wire && self.actors().any(|actor| actor.rect.overlaps(rect)))
-        {
-            return false;
+        let mut centres = candidates.iter().map(|point| stage.closest(*point));
+        if let Some(centre) = centres.find(|centre| !is_blocked(*centre)) {
+            buttons.push(Button::round(press, centre, aria));
         }
-        all.push(Button::round(press, at, aria.to_owned()));
-        true
     }
 }

@@ -1,41 +1,45 @@
-//! The step of a failover on the stage: the rings that drain, the writer's wire that moves, and the list of the steps.
+//! Animates the steps of a failover (detect, elect, redirect): timeout rings, the writer's moving wire, and a list of the steps.
 
 use replication::primitives::ids::Place;
 use replication::run::NodeView;
 use run_index::{FailoverOutcome, FailoverPhase, WRITER};
 use text::tr;
 
-use super::Context;
-use super::notes::icons::arc;
-use super::notes::timers;
-use super::pen::{Pen, Style};
+use super::context::Context;
+use super::pen::{Pen, Style, arc};
 use super::picture::Wire;
-use super::signs::Signs;
+use super::signs::SignLayer;
+use super::timeouts::failure_timeout_left_us;
 use crate::shapes::geometry::{Curve, Point, Rect};
 use crate::shapes::label::{Face, TextAnchor, width};
 use crate::shapes::shape::Shape;
 
-/// The shares of a redirect's first beat at which the crown has arrived and the wire sets off, and at which that has arrived.
+/// The progress of a redirect, from 0 to 1, at which the crown has reached the new leader and the wire starts to move.
 pub(super) const CROWN_ARRIVES: f64 = 0.25;
+/// The progress at which the wire has reached the new leader too.
 const WIRE_ARRIVES: f64 = 0.75;
 
-/// Draws the timeout of a node that waits for the silent leader, as a ring on its rim. It is full when the step begins.
-pub(super) fn draw_ring(context: &Context<'_>, pen: &mut Pen<'_>, node: &NodeView, body: Rect) {
-    let (moment, m) = (context.moment, pen.sizes);
+/// Draws the timeout of a node that waits for the silent leader, as a ring on its rim. The ring is full when the step begins.
+pub(super) fn draw_timeout_ring(
+    context: &Context<'_>,
+    pen: &mut Pen<'_>,
+    node: &NodeView,
+    body: Rect,
+) {
     if let Some(step) = &context.failover
         && step.phase == FailoverPhase::Timeout
-        && let Some(left_us) = timers::silence_left_us(moment, node)
+        && let Some(left_us) = failure_timeout_left_us(context.moment, node)
     {
-        let length_us = left_us + moment.elapsed_us(step.span_us.start);
-        let r = (0.2 * body.h).max(0.5 * m.small);
-        let at = Point::new(body.x + 0.5 * r, body.y);
-        pen.circle("countdown", at, r);
-        let left = left_us as f64 / length_us.max(1) as f64;
-        pen.path("countdown left", arc(at, r, left.min(0.999)));
+        let total_us = left_us + context.moment.elapsed_us(step.span_us.start);
+        let radius = (0.2 * body.h).max(0.5 * pen.sizes.small);
+        let centre = Point::new(body.x + 0.5 * radius, body.y);
+        pen.circle("countdown", centre, radius);
+        let fraction = left_us as f64 / total_us.max(1) as f64;
+        pen.path("countdown left", arc(centre, radius, fraction.min(0.999)));
     }
 }
 
-/// Lets the writer's wire swing from the old leader to the new one.
+/// Swings the writer's wire from the old leader to the new one. Returns `None` outside a redirect.
 pub(super) fn redirect_wire(context: &Context<'_>, wires: &mut [Wire]) -> Option<()> {
     let step = context.failover.as_ref()?;
     let FailoverOutcome::Redirected(leader) = step.outcome else {
@@ -45,60 +49,57 @@ pub(super) fn redirect_wire(context: &Context<'_>, wires: &mut [Wire]) -> Option
     let old = context.layout.route(Place::Node(step.old_leader), WRITER)?;
     let ends = (Place::Node(leader), WRITER);
     let wire = wires.iter_mut().find(|wire| (wire.from, wire.to) == ends)?;
-    let share =
-        (progress.min(WIRE_ARRIVES) - CROWN_ARRIVES).max(0.0) / (WIRE_ARRIVES - CROWN_ARRIVES);
-    let between =
-        |from: Point, to: Point| from.moved(share * (to.x - from.x), share * (to.y - from.y));
+    let t = (progress.min(WIRE_ARRIVES) - CROWN_ARRIVES).max(0.0) / (WIRE_ARRIVES - CROWN_ARRIVES);
+    let interpolate = |from: Point, to: Point| from.moved(t * (to.x - from.x), t * (to.y - from.y));
     let curve = Curve {
-        from: between(old.from, wire.curve.from),
-        bend: between(old.bend, wire.curve.bend),
-        to: between(old.to, wire.curve.to),
+        from: interpolate(old.from, wire.curve.from),
+        bend: interpolate(old.bend, wire.curve.bend),
+        to: interpolate(old.to, wire.curve.to),
     };
     wire.line = Shape::path("wire redirected", curve.path());
     Some(())
 }
 
-/// Draws the steps in a row, in the first corner that has room. The current one is filled. With little room, only it has its name.
-pub(super) fn draw_list(context: &Context<'_>, signs: &mut Signs<'_>) -> Option<()> {
-    let (step, m) = (context.failover.as_ref()?, signs.pen.sizes);
+/// Draws the steps in a row, in the first free corner, with the current one filled. Returns `None` if nothing is drawn.
+pub(super) fn draw_list(context: &Context<'_>, signs: &mut SignLayer<'_>) -> Option<()> {
+    let (step, sizes) = (context.failover.as_ref()?, signs.pen.sizes);
     let names = [
         tr!(context: "a step of a failover", "1 Detect"),
         tr!(context: "a step of a failover", "2 Elect"),
         tr!(context: "a step of a failover", "3 Redirect"),
     ];
-    let names = &names[..step.outcome.step_count()];
-    names.get(step.phase as usize)?;
-    let widths = names.iter().map(|name| width(name, Face::Title, m.small));
-    let (named_w, h) = (widths.fold(0.0, f64::max) + 1.4 * m.small, 1.9 * m.small);
-    let room = context.layout.stage.grown(-0.6 * m.gap);
-    let (list, other_w) = [named_w, h].into_iter().find_map(|other_w| {
-        let w = named_w + (names.len() - 1) as f64 * other_w;
-        let (right, bottom) = (room.right() - w, room.bottom() - h);
-        let corners = [
-            (room.x, room.y),
-            (right, room.y),
-            (room.x, bottom),
-            (right, bottom),
-        ];
-        let mut places = corners.into_iter().map(|(x, y)| Rect::new(x, y, w, h));
-        Some((places.find(|at| signs.is_clear(*at))?, other_w))
+    let (names, current) = (&names[..step.outcome.step_count()], step.phase as usize);
+    if current >= names.len() {
+        return None;
+    }
+    let widths = names
+        .iter()
+        .map(|name| width(name, Face::Title, sizes.small));
+    let named_w = widths.fold(0.0, f64::max) + 1.4 * sizes.small;
+    let h = 1.9 * sizes.small;
+    let area = context.layout.stage.grown(-0.6 * sizes.gap);
+    // If the full list fits nowhere, the inactive steps shrink to their numbers.
+    let (list, inactive_w) = [named_w, h].into_iter().find_map(|inactive_w| {
+        let w = named_w + (names.len() - 1) as f64 * inactive_w;
+        let (left, top, right, bottom) = (area.x, area.y, area.right() - w, area.bottom() - h);
+        let corners = [(left, top), (right, top), (left, bottom), (right, bottom)];
+        let mut candidates = corners.into_iter().map(|(x, y)| Rect::new(x, y, w, h));
+        let list = candidates.find(|rect| signs.is_free_and_off_wires(*rect))?;
+        Some((list, inactive_w))
     })?;
     let mut x = list.x;
     for (index, name) in names.iter().enumerate() {
-        let (class, w) = if index == step.phase as usize {
+        let (class, w) = if index == current {
             ("failover-step current", named_w)
         } else {
-            ("failover-step", other_w)
+            ("failover-step", inactive_w)
         };
-        let at = Rect { x, w, ..list }.grown(-0.15 * m.small);
-        let text = if w == named_w {
-            name
-        } else {
-            ["1", "2", "3"][index]
-        };
-        signs.pen.rect(class, at, 0.5 * at.h);
-        let style = Style(Face::Title, m.small, class);
-        signs.pen.text(style, at, TextAnchor::Middle, text);
+        let rect = Rect { x, w, ..list }.grown(-0.15 * sizes.small);
+        let number = ["1", "2", "3"][index];
+        let text = if w == named_w { name } else { number };
+        signs.pen.rect(class, rect, 0.5 * rect.h);
+        let style = Style(Face::Title, sizes.small, class);
+        signs.pen.text(style, rect, TextAnchor::Middle, text);
         x += w;
     }
     signs.reserve(list);

@@ -1,42 +1,48 @@
-//! Draws the small parts that everything on the stage is made of.
+//! [`Pen`]: a list of shapes, with methods that add rectangles, paths, fitted text and tags to it.
+//!
+//! A shape has no colour of its own. It gets one from its CSS `class`, such as `t-muted`.
 
-use super::people::screen::Shown;
-use super::signs::Spot;
+use super::coloured_value::ColouredValue;
 use crate::appearance::hue_class_or_grey;
-use crate::shapes::geometry::{Point, Rect};
+use crate::shapes::geometry::{Point, Rect, path};
 use crate::shapes::label::{Face, TextAnchor, fit, lines, width};
 use crate::shapes::shape::{Form, Shape};
 use crate::stage::layout::Sizes;
 
-/// Shapes that are being drawn, from the bottom up.
+/// The face, the font size and the CSS classes of a text.
+#[derive(Clone, Copy)]
+pub(crate) struct Style<'a>(pub Face, pub f64, pub &'a str);
+
+/// Collects shapes in painting order.
 pub(crate) struct Pen<'a> {
+    /// The stage's font sizes and spacing, in pixels.
     pub sizes: &'a Sizes,
     pub shapes: Vec<Shape>,
 }
 
 impl<'a> Pen<'a> {
-    pub fn new(m: &'a Sizes) -> Self {
+    pub fn new(sizes: &'a Sizes) -> Self {
         let shapes = Vec::new();
-        Pen { sizes: m, shapes }
+        Pen { sizes, shapes }
     }
 
-    pub fn rect(&mut self, class: &str, at: Rect, radius: f64) {
-        self.add(class, Form::Rect(at, radius));
+    pub fn rect(&mut self, class: &str, rect: Rect, radius: f64) {
+        self.add(class, Form::Rect(rect, radius));
     }
 
-    pub fn circle(&mut self, class: &str, at: Point, radius: f64) {
-        self.add(class, Form::Circle(at, radius));
+    pub fn circle(&mut self, class: &str, centre: Point, radius: f64) {
+        self.add(class, Form::Circle(centre, radius));
     }
 
-    pub fn path(&mut self, class: &str, d: String) {
-        self.add(class, Form::Path(d));
+    pub fn path(&mut self, class: &str, svg_path: String) {
+        self.add(class, Form::Path(svg_path));
     }
 
     fn add(&mut self, class: &str, form: Form) {
         self.shapes.push(Shape::new(class.to_owned(), form));
     }
 
-    /// One line of text, shortened to the width of `within` and centred in its height. Returns its width.
+    /// Draws one line of text, shortened to the width of `within` and centred in its height. Returns its width.
     pub fn text(&mut self, style: Style<'_>, within: Rect, anchor: TextAnchor, text: &str) -> f64 {
         let Style(face, size, class) = style;
         let text = fit(text, face, size, within.w);
@@ -47,24 +53,20 @@ impl<'a> Pen<'a> {
             TextAnchor::End => within.right(),
         };
         if !text.is_empty() {
-            let at = Point::new(x, within.centre().y + 0.35 * size);
+            let baseline = Point::new(x, within.centre().y + 0.35 * size);
             let class = format!("{} {class}", face.class());
-            self.add(&class, Form::Text(at, anchor, size, text));
+            self.add(&class, Form::Text(baseline, anchor, size, text));
         }
         w
     }
 
-    /// A note in small type.
+    /// Draws a line in the small font. Returns its width.
     pub fn note(&mut self, class: &str, within: Rect, anchor: TextAnchor, text: &str) -> f64 {
-        self.text(
-            Style(Face::Plain, self.sizes.small, class),
-            within,
-            anchor,
-            text,
-        )
+        let style = Style(Face::Plain, self.sizes.small, class);
+        self.text(style, within, anchor, text)
     }
 
-    /// A name, in small type if it is too long for the usual one.
+    /// Draws a name, in the small font if it is too long for the usual one. Returns its width.
     pub fn name(&mut self, within: Rect, anchor: TextAnchor, name: &str) -> f64 {
         let size = if width(name, Face::Title, self.sizes.name) <= within.w {
             self.sizes.name
@@ -74,123 +76,114 @@ impl<'a> Pen<'a> {
         self.text(Style(Face::Title, size, "name"), within, anchor, name)
     }
 
-    /// A value in the largest type that fits. A long one gets two lines, if there is room.
+    /// Draws a value in the largest font that fits. A long one gets two lines, if there is space.
     pub fn value(&mut self, class: &str, within: Rect, text: &str) {
         let Sizes {
             value, name, small, ..
         } = *self.sizes;
         let fits =
             |size: &f64| width(text, Face::Title, *size) <= within.w && 1.1 * size <= within.h;
-        let size = [value, name, small].into_iter().find(fits);
-        let face = if size.is_some() {
-            Face::Title
-        } else {
-            Face::Plain
+        let (face, size) = match [value, name, small].into_iter().find(fits) {
+            Some(size) => (Face::Title, size),
+            None => (Face::Plain, small),
         };
-        let style = Style(face, size.unwrap_or(small), class);
-        let broken = lines(text, face, style.1, within.w);
-        if broken.len() > 1 && within.h >= 2.2 * small {
-            let both = Rect::around(within.centre(), within.w, 2.3 * small);
-            self.text(style, both.cell(1, 2, 0), TextAnchor::Middle, &broken[0]);
-            self.text(
-                style,
-                both.cell(1, 2, 1),
-                TextAnchor::Middle,
-                &broken[1..].join(" "),
-            );
+        let style = Style(face, size, class);
+        let wrapped = lines(text, face, size, within.w);
+        if wrapped.len() > 1 && within.h >= 2.2 * small {
+            let area = Rect::around(within.centre(), within.w, 2.3 * small);
+            let (first, rest) = (&wrapped[0], wrapped[1..].join(" "));
+            self.text(style, area.cell(1, 2, 0), TextAnchor::Middle, first);
+            self.text(style, area.cell(1, 2, 1), TextAnchor::Middle, &rest);
         } else {
             self.text(style, within, TextAnchor::Middle, text);
         }
     }
 
-    /// The columns and rows for values that share a place: side by side, or else one above the other if only that
-    /// shows them whole.
+    /// The columns and rows for texts that share a rectangle: side by side, or stacked if only that shows them whole.
     pub fn grid_for<'t>(
         &self,
         within: Rect,
         texts: impl ExactSizeIterator<Item = &'t str>,
     ) -> (usize, usize) {
         let (count, small) = (texts.len(), self.sizes.small);
-        let widest = texts.fold(0.0, |most, text| width(text, Face::Plain, small).max(most));
+        let widest = texts.fold(0.0, |max, text| width(text, Face::Plain, small).max(max));
         let is_stacked = (widest + self.sizes.gap) * count as f64 > within.w
             && within.h >= 1.15 * small * count as f64;
         if is_stacked { (1, count) } else { (count, 1) }
     }
 
-    /// A text in an outline with round ends. `tone` is the class of its colour.
-    pub fn tag(&mut self, tone: &str, at: Rect, text: &str) {
-        self.rect(&format!("tag-body {tone}"), at, 0.5 * at.h);
-        self.note(&format!("tag {tone}"), at, TextAnchor::Middle, text);
+    /// Draws a tag: a text in an outline with round ends. `tone` is the class of its colour.
+    pub fn tag(&mut self, tone: &str, rect: Rect, text: &str) {
+        self.rect(&format!("tag-body {tone}"), rect, 0.5 * rect.h);
+        self.note(&format!("tag {tone}"), rect, TextAnchor::Middle, text);
     }
 
-    /// The size of such a tag.
+    /// The width and height of a [`Pen::tag`].
     pub fn tag_size(&self, text: &str) -> (f64, f64) {
         let Sizes { small, line, .. } = *self.sizes;
         (width(text, Face::Plain, small) + 0.8 * small, 0.92 * line)
     }
 
-    /// A word and a value in one outline. `subject` and `tone` are its classes.
+    /// Draws a tag with a word and a coloured value, such as "was 5". `subject` and `tone` are its classes.
     pub(super) fn value_tag(
         &mut self,
         (subject, tone): (&str, &str),
-        spot: &Spot,
-        word: &str,
-        (text, hue): &Shown,
+        rect: Rect,
+        prefix: &str,
+        value: &ColouredValue,
     ) {
-        let (at, hue) = (spot.at, hue_class_or_grey(*hue));
-        self.tether(tone, spot);
-        self.rect(&format!("tag-body {subject} {tone}"), at, 0.5 * at.h);
-        let left = Rect {
-            w: self.tag_size(word).0,
-            ..at
-        };
-        self.note(&format!("tag {tone}"), left, TextAnchor::Middle, word);
-        let pill = Rect::new(left.right(), at.y + 3.0, at.w - left.w - 3.0, at.h - 6.0);
+        let hue = hue_class_or_grey(value.hue);
+        self.rect(&format!("tag-body {subject} {tone}"), rect, 0.5 * rect.h);
+        let (w, _) = self.tag_size(prefix);
+        let left = Rect { w, ..rect };
+        self.note(&format!("tag {tone}"), left, TextAnchor::Middle, prefix);
+        let pill = Rect::new(left.right(), rect.y + 3.0, rect.w - w - 3.0, rect.h - 6.0);
         self.rect(&format!("pill {subject} {hue}"), pill, 0.5 * pill.h);
-        let style = Style(
-            Face::Title,
-            self.sizes.small,
-            &format!("noted on-hue {hue}"),
-        );
-        self.text(style, pill, TextAnchor::Middle, text);
+        let class = format!("noted on-hue {hue}");
+        let style = Style(Face::Title, self.sizes.small, &class);
+        self.text(style, pill, TextAnchor::Middle, &value.text);
     }
 
-    /// The size of such a tag.
-    pub fn value_tag_size(&self, word: &str, value: &str) -> (f64, f64) {
+    /// The width and height of a [`Pen::value_tag`].
+    pub fn value_tag_size(&self, prefix: &str, value: &str) -> (f64, f64) {
         let Sizes { small, line, .. } = *self.sizes;
         let value_w = (width(value, Face::Title, small) + small).min(9.0 * small);
-        (self.tag_size(word).0 + value_w + 3.0, line + 4.0)
-    }
-
-    /// The line from a sign to what it belongs to, if it needs one.
-    pub(super) fn tether(&mut self, tone: &str, spot: &Spot) {
-        if let Some(d) = &spot.tether {
-            self.path(&format!("tether {tone}"), d.clone());
-        }
+        (self.tag_size(prefix).0 + value_w + 3.0, line + 4.0)
     }
 }
 
-/// The face, the size and the classes of a text.
-#[derive(Clone, Copy)]
-pub(crate) struct Style<'a>(pub Face, pub f64, pub &'a str);
-
-/// How much wider a text can get while a time in it runs. With this much room, it need not move for each digit.
-pub(super) fn slack(text: &str, size: f64) -> f64 {
+/// How much wider a text can get while a duration in it counts. With this much spare width, it need not move for each digit.
+pub(super) fn duration_slack(text: &str, size: f64) -> f64 {
     let words: Vec<&str> = text.split(' ').collect();
-    let lacks = |pair: &[&str]| {
-        let [widest, moment] = ["000 ms", &pair.join(" ")].map(|it| width(it, Face::Plain, size));
-        let more = widest - moment;
-        matches!(pair[1], "s" | "ms").then_some(more.max(0.0))
-    };
-    words.windows(2).find_map(lacks).unwrap_or(0.0)
+    let duration = words
+        .array_windows()
+        .find(|[_, unit]| matches!(*unit, "s" | "ms"));
+    duration.map_or(0.0, |number_and_unit| {
+        let current = width(&number_and_unit.join(" "), Face::Plain, size);
+        (width("000 ms", Face::Plain, size) - current).max(0.0)
+    })
 }
 
-/// A class, followed by each of the others whose condition is true.
-pub(super) fn classes(class: &str, more: &[(bool, &str)]) -> String {
+/// Joins a CSS class and each optional class whose condition is true.
+pub(super) fn classes(class: &str, optional: &[(bool, &str)]) -> String {
     let mut class = class.to_owned();
-    for (_, name) in more.iter().filter(|(holds, _)| *holds) {
+    for (_, name) in optional.iter().filter(|(applies, _)| *applies) {
         class += " ";
         class += name;
     }
     class
+}
+
+/// The SVG path of an arc that begins at the top of a circle, and covers this fraction of it.
+pub(super) fn arc(centre: Point, radius: f64, fraction: f64) -> String {
+    // Turning a point step by step needs no trigonometry. A step is a 48th of the circle.
+    const COS: f64 = 0.991_444_861;
+    const SIN: f64 = 0.130_526_192;
+    let (mut x, mut y) = (0.0, -radius);
+    let mut svg_path = path("M# #", &[centre.x, centre.y + y]);
+    for _ in 0..(48.0 * fraction.min(1.0)).ceil() as u8 {
+        (x, y) = (x * COS - y * SIN, x * SIN + y * COS);
+        svg_path += &path("L# #", &[centre.x + x, centre.y + y]);
+    }
+    svg_path
 }

@@ -1,4 +1,4 @@
-//! The picture of a moment as plain data: groups of shapes, from the bottom up.
+//! The finished stage as plain data: groups of shapes in painting order.
 //!
 //! Everything has its position, so a renderer only draws and measures nothing.
 
@@ -13,81 +13,81 @@ use crate::stage::layout::Layout;
 /// The stage at a moment.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Stage {
-    /// Its width.
+    /// The width in pixels.
     pub width: f64,
-    /// Its height.
+    /// The height in pixels.
     pub height: f64,
-    /// Half the height of a chip.
+    /// Half the height of a chip, which is the shape of a message in flight.
     pub chip_radius: f64,
     /// The backgrounds of regions, and the outlines of an in-sync set.
     pub grounds: Vec<Shape>,
-    /// Lines between things.
+    /// The lines between nodes and clients.
     pub wires: Vec<Wire>,
     /// Replicas by number, followed by the failover managers or by the proxy, if that is drawn.
     pub nodes: Vec<Actor>,
     /// Clients, by number.
     pub people: Vec<Actor>,
-    /// What no wire may cross out: the names of regions, the bars of W and R, cuts, and what is said of wires.
+    /// The top layer, which no wire may cross out: the names of regions, the bars of W and R, cuts, and the labels of wires.
     pub signs: Vec<Shape>,
     /// The positions of everything, for messages and buttons.
     pub(crate) layout: Rc<Layout>,
-    /// Whether it has [verdicts](run_index::DisplayOptions::verdicts), so that its messages may have them too.
+    /// Whether [verdicts](run_index::DisplayOptions::verdicts) are drawn, so that messages may have them too.
     pub(crate) has_verdicts: bool,
 }
 
 /// A node or a client, with everything that belongs to it.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Actor {
-    /// Who it is.
+    /// The node or the client.
     pub place: Place,
-    /// Its name.
+    /// The display name.
     pub name: String,
-    /// The classes of its group, such as `node crowned` or `person bad`.
+    /// The CSS classes of its group, such as `node crowned` or `person bad`.
     pub class: String,
     /// The rectangle of its cylinder, box or circle.
     pub rect: Rect,
-    /// Whether it runs.
+    /// Whether it is running, and has not crashed.
     pub up: bool,
     /// Whether it is a person who has done nothing yet.
     pub is_idle: bool,
-    /// Its shapes, from the bottom up.
+    /// The shapes, in painting order.
     pub shapes: Vec<Shape>,
     /// What a screen reader says.
     pub aria: String,
 }
 
-/// A line between two places.
+/// The line that represents a network link.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Wire {
     /// One end.
     pub from: Place,
     /// The other end.
     pub to: Place,
-    /// The link that it stands for. If the proxy is not drawn, a person's wire is a link of the proxy.
+    /// The ends of the link. If the proxy is not drawn, a person's wire represents a link of the proxy.
     pub link: (Place, Place),
-    /// Its path.
+    /// The route from `from` to `to`.
     pub curve: Curve,
-    /// Whether it is there even if no message is on its way.
-    pub stands: bool,
-    /// Whether it is cut in any direction.
+    /// Whether the wire is drawn even if no message is in flight.
+    pub is_permanent: bool,
+    /// Whether the link is cut in any direction.
     pub is_cut: bool,
-    /// Its line.
+    /// The shape to draw.
     pub line: Shape,
 }
 
 /// Shapes that belong together.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Group<'a> {
-    /// Its classes in style sheets.
+    /// The CSS classes.
     pub class: &'a str,
     /// What a screen reader says; empty if it says nothing.
     pub aria: &'a str,
-    /// Its shapes, from the bottom up.
+    /// The shapes, in painting order.
     pub shapes: Vec<Shape>,
 }
 
 impl Stage {
-    /// The stage's key for a place, which is the same in every frame: `n0`, `c1`.
+    /// The key of a node or a client, which is the same in every frame: `n0`, `c1`.
     pub fn key(place: Place) -> String {
         match place {
             Place::Node(NodeId(number)) => format!("n{number}"),
@@ -105,7 +105,7 @@ impl Stage {
         self.nodes.iter().chain(&self.people)
     }
 
-    /// Everything that does not move, from the bottom up.
+    /// Everything that does not move, in painting order.
     pub fn groups(&self) -> Vec<Group<'_>> {
         let group = |class, aria, shapes| Group {
             class,
@@ -113,29 +113,27 @@ impl Stage {
             shapes,
         };
         let lines = self.wires.iter().map(|wire| wire.line.clone());
-        let mut all = vec![
+        let mut groups = vec![
             group("grounds", "", self.grounds.clone()),
             group("wires", "", lines.collect()),
         ];
         for actor in self.actors() {
-            all.push(group(&actor.class, &actor.aria, actor.shapes.clone()));
+            groups.push(group(&actor.class, &actor.aria, actor.shapes.clone()));
         }
-        all.push(group("signs", "", self.signs.clone()));
-        all.retain(|group| !group.shapes.is_empty());
-        all
+        groups.push(group("signs", "", self.signs.clone()));
+        groups.retain(|group| !group.shapes.is_empty());
+        groups
     }
 }
 
 impl Wire {
-    /// Whether it stays for longer than one message takes.
-    pub(super) fn lasts(&self) -> bool {
-        let is_used = ["write", "read"]
-            .iter()
-            .any(|it| self.line.class.contains(it));
-        self.stands || self.is_cut || is_used || matches!(self.to, Place::Client(_))
+    /// Whether the wire stays for longer than one message takes.
+    pub(super) fn is_long_lived(&self) -> bool {
+        let is_highlighted = self.line.class.contains("write") || self.line.class.contains("read");
+        self.is_permanent || self.is_cut || is_highlighted || matches!(self.to, Place::Client(_))
     }
 
-    /// Its key, which is the same in every frame: `n0-n1`.
+    /// The wire's key, which is the same in every frame: `n0-n1`.
     pub fn key(&self) -> String {
         format!("{}-{}", Stage::key(self.from), Stage::key(self.to))
     }

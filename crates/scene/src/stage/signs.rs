@@ -1,7 +1,8 @@
-//! The placer: every label and note asks it for free room.
+//! Label placement: finds free space on the stage for each *sign*, which is any label, tag or note.
 //!
-//! It knows what stands on the stage, the wires and outlines, and where messages travel. Whoever asks first gets the
-//! best place, so the most urgent things ask first. What finds no room is left out.
+//! [`SignLayer`] keeps a list of obstacles: bodies, texts, wires, and the lanes of messages. For a new sign, it tries a grid
+//! of positions around the sign's anchor, and takes the cheapest by distance and by what it would cover.
+//! Placement is greedy, so callers place the most important signs first. A sign that finds no space is left out.
 
 use super::pen::Pen;
 use super::picture::{Actor, Wire};
@@ -9,17 +10,17 @@ use crate::shapes::geometry::{Curve, Point, Rect, path};
 use crate::shapes::shape::Shape;
 use crate::stage::layout::{Layout, TARGET};
 
-/// What a sign would cover, the cheapest first.
+/// What a sign would cover, the least harmful first.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Price {
-    Free,
+pub(super) enum Obstacle {
+    Nothing,
     /// The edge of a region.
     Border,
-    /// The room beside a wire that may appear with the next operation.
+    /// The lane of a wire that may appear with the next operation.
     LikelyLane,
-    /// Such a wire.
-    Likely,
-    /// The room that messages need beside their wire.
+    /// A wire that may appear with the next operation.
+    LikelyWire,
+    /// The space that messages need beside their wire.
     Lane,
     /// A wire or an outline.
     Line,
@@ -27,283 +28,289 @@ pub(super) enum Price {
     Solid,
 }
 
-/// What each price that can be paid is worth, as a distance in lines of text.
-const WORTH: [f64; 6] = [0.0, 2.0, 4.0, 7.0, 9.0, 30.0];
+/// The cost of covering each [`Obstacle`] but `Solid`, as a distance in line heights.
+const COVER_COSTS: [f64; 6] = [0.0, 2.0, 4.0, 7.0, 9.0, 30.0];
 
-/// How much a sign is needed, and so the highest price that it pays.
+/// How much a sign is needed. The value is the worst obstacle that it may cover.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Urgency {
-    /// It is left out if it could ever be in the way.
-    Low = Price::Border as isize,
-    /// It is left out if it would lie on a wire, or in the way of its messages.
-    Usual = Price::Likely as isize,
-    /// It is left out only if it would lie on a wire.
-    Raised = Price::Lane as isize,
-    /// It would rather be far away, or lie on a wire, than be left out.
-    High = Price::Line as isize,
+pub(super) enum Priority {
+    /// Left out if it could ever be in the way.
+    Low = Obstacle::Border as isize,
+    /// Left out if it would lie on a wire, or in the way of its messages.
+    Normal = Obstacle::LikelyWire as isize,
+    /// Left out only if it would lie on a wire.
+    Raised = Obstacle::Lane as isize,
+    /// Placed far away, or on a wire, rather than left out.
+    High = Obstacle::Line as isize,
 }
 
-/// How far a sign may be from what it belongs to, in lines of text, and the same for an urgent one.
-const REACH: (f64, f64) = (3.5, 7.0);
+/// How far a sign may be from its anchor, in line heights.
+const DISTANCE_MAX: f64 = 3.5;
+const HIGH_PRIORITY_DISTANCE_MAX: f64 = 7.0;
 
-/// The least distance between a sign and anything else, in pixels.
-const AIR: f64 = 1.5;
+/// Beyond this distance, in line heights, a sign gets a *tether*: a thin line to its anchor.
+const UNTETHERED_DISTANCE_MAX: f64 = 0.6;
 
-/// Into how many pieces a curve is divided at most.
-const PIECES_MAX: f64 = 24.0;
+/// The minimum distance between a sign and anything else, in pixels.
+const MARGIN: f64 = 1.5;
 
-/// How far a sign may be from what it belongs to without a tether, in lines.
-const UNTETHERED: f64 = 0.6;
+/// The limit on the number of rectangles that approximate a curve.
+const CURVE_SEGMENTS_MAX: f64 = 24.0;
 
-/// Where a sign would like to be.
-pub(super) struct Wish<'a> {
-    /// What it belongs to. It stands at one of these.
-    pub at: &'a [Rect],
-    /// Of equally near places, it takes the one that is most in line with this point.
+/// Where a sign should go.
+pub(super) struct Target<'a> {
+    /// What the sign belongs to. It is placed near one of these.
+    pub anchors: &'a [Rect],
+    /// Of equally near positions, the one that is best aligned with this point wins.
     pub towards: Point,
-    /// What it should not seem to belong to.
-    pub rivals: &'a [Rect],
-    pub urgency: Urgency,
+    /// What the sign should not seem to belong to.
+    pub neighbours: &'a [Rect],
+    pub priority: Priority,
 }
 
-/// The room that a sign has got.
-pub(super) struct Spot {
-    /// The number of the size that fits.
-    pub form: usize,
-    pub at: Rect,
-    /// The `d` of a line to what it belongs to, if that is not next to it.
-    pub tether: Option<String>,
+/// The space that a sign has got.
+pub(super) struct Placement {
+    /// The index of the size that was chosen.
+    pub variant: usize,
+    pub rect: Rect,
+    /// The SVG path of its tether, if it needs one.
+    tether: Option<String>,
 }
 
-/// The signs so far, and the room that is left.
-pub(super) struct Signs<'a> {
+impl Placement {
+    pub fn draw_tether(&self, pen: &mut Pen<'_>, tone: &str) {
+        if let Some(tether) = &self.tether {
+            pen.path(&format!("tether {tone}"), tether.clone());
+        }
+    }
+}
+
+/// The top layer of the stage: the signs so far, and the obstacles for the next one.
+pub(super) struct SignLayer<'a> {
+    /// Collects the shapes of this layer.
     pub pen: Pen<'a>,
     layout: &'a Layout,
-    taken: Vec<(Rect, Price)>,
-    /// Curves that are not in `taken` yet. Most frames have no sign that would need them.
-    ways: Vec<(Curve, Price)>,
+    obstacles: Vec<(Rect, Obstacle)>,
+    /// Curves that are not in `obstacles` yet. Most frames have no sign that would need them.
+    pending_curves: Vec<(Curve, Obstacle)>,
 }
 
-impl<'a> Signs<'a> {
-    /// No signs yet, on a stage with these nodes and people.
-    pub fn among(layout: &'a Layout, actors: [&[Actor]; 2]) -> Self {
-        let mut signs = Signs {
+impl<'a> SignLayer<'a> {
+    /// An empty layer, in which the nodes and the people are solid obstacles.
+    pub fn new(layout: &'a Layout, actors: [&[Actor]; 2]) -> Self {
+        let mut signs = SignLayer {
             pen: Pen::new(&layout.sizes),
             layout,
-            taken: Vec::new(),
-            ways: Vec::new(),
+            obstacles: Vec::new(),
+            pending_curves: Vec::new(),
         };
         for actor in actors.into_iter().flatten() {
             signs.reserve(actor.rect);
-            for at in actor.shapes.iter().filter_map(Shape::bounds) {
-                signs.reserve(at);
+            for bounds in actor.shapes.iter().filter_map(Shape::bounds) {
+                signs.reserve(bounds);
             }
         }
         signs
     }
 
-    /// Keeps signs away from these wires, and from what has no shape with bounds: crowns, buttons, borders, and
-    /// screens that are still to come.
-    pub fn avoid_wires(&mut self, wires: &[Wire]) {
+    /// Keeps signs away from the wires, and from what has no shape with bounds: crowns, buttons, borders and future screens.
+    pub fn avoid_fixtures(&mut self, wires: &[Wire]) {
         let (layout, gap) = (self.layout, self.pen.sizes.gap);
         self.reserve(layout.bars);
-        for seat in &layout.people {
-            self.reserve(seat.buttons);
-            self.reserve(seat.screen);
+        for person in &layout.people {
+            self.reserve(person.buttons);
+            self.reserve(person.screen);
         }
-        for stand in &layout.nodes {
-            let crown = Point::new(stand.body.centre().x, stand.body.y);
+        for node in &layout.nodes {
+            let crown = Point::new(node.body.centre().x, node.body.y);
             self.reserve(Rect::around(crown, 3.6 * gap, 2.8 * gap));
-            self.reserve(Rect::around(stand.switch(), 0.8 * TARGET, 0.8 * TARGET));
+            self.reserve(Rect::around(node.switch(), 0.8 * TARGET, 0.8 * TARGET));
         }
-        for ground in &layout.grounds {
-            self.avoid_outline(*ground, Price::Border);
+        for region in &layout.grounds {
+            self.avoid_outline(*region, Obstacle::Border);
         }
-        // Plain wires between copies come and go with each message, and the signs would jump.
-        for wire in wires.iter().filter(|wire| wire.lasts()) {
-            self.avoid_way(wire.curve, Price::Line);
+        // Plain wires between replicas come and go with each message, and the signs would jump.
+        for wire in wires.iter().filter(|wire| wire.is_long_lived()) {
+            self.avoid_curve(wire.curve, Obstacle::Line);
         }
     }
 
-    /// Keeps later signs away from a place.
-    pub fn reserve(&mut self, at: Rect) {
-        self.avoid(at, Price::Solid);
+    /// Adds a solid obstacle, which no later sign may cover.
+    pub fn reserve(&mut self, rect: Rect) {
+        self.avoid(rect, Obstacle::Solid);
     }
 
-    /// Whether no body, text or button is there.
-    pub fn is_free(&self, at: Rect) -> bool {
-        !self
-            .taken
-            .iter()
-            .any(|(other, price)| *price == Price::Solid && other.overlaps(at))
+    /// Whether a rectangle covers no body, text or button.
+    pub fn is_free(&self, rect: Rect) -> bool {
+        let mut obstacles = self.obstacles.iter();
+        !obstacles.any(|(other, kind)| *kind == Obstacle::Solid && other.overlaps(rect))
     }
 
-    /// Whether no wire is there either.
-    pub fn is_clear(&self, at: Rect) -> bool {
-        let mut wires = self
-            .ways
-            .iter()
-            .flat_map(|(curve, _)| curve.pieces(PIECES_MAX as u8));
-        self.is_free(at) && !wires.any(|piece| piece.overlaps(at))
+    /// Whether a rectangle is free, and covers no pending curve either.
+    pub fn is_free_and_off_wires(&self, rect: Rect) -> bool {
+        let curves = self.pending_curves.iter();
+        let mut segments = curves.flat_map(|(curve, _)| curve.pieces(CURVE_SEGMENTS_MAX as u8));
+        self.is_free(rect) && !segments.any(|segment| segment.overlaps(rect))
     }
 
-    /// Lets later signs cover a place only at a price.
-    pub fn avoid(&mut self, at: Rect, price: Price) {
-        self.taken.push((at, price));
+    /// Adds an obstacle.
+    pub fn avoid(&mut self, rect: Rect, kind: Obstacle) {
+        self.obstacles.push((rect, kind));
     }
 
-    /// The same for the four sides of a rectangle.
-    pub fn avoid_outline(&mut self, at: Rect, price: Price) {
-        let Rect { x, y, w, h } = at;
+    /// Adds the four sides of a rectangle as obstacles.
+    pub fn avoid_outline(&mut self, Rect { x, y, w, h }: Rect, kind: Obstacle) {
         for side in [
             Rect::new(x, y, w, 0.0),
             Rect::new(x, y + h, w, 0.0),
             Rect::new(x, y, 0.0, h),
             Rect::new(x + w, y, 0.0, h),
         ] {
-            self.avoid(side.grown(1.0), price);
+            self.avoid(side.grown(1.0), kind);
         }
     }
 
-    /// The same for a curve, and for the messages on it.
-    pub fn avoid_way(&mut self, curve: Curve, price: Price) {
-        self.ways.push((curve, price));
+    /// Adds a curve and the lane of its messages as obstacles.
+    pub fn avoid_curve(&mut self, curve: Curve, kind: Obstacle) {
+        self.pending_curves.push((curve, kind));
     }
 
-    fn avoid_pieces(&mut self, curve: Curve, price: Price) {
-        let chip = self.layout.usual_chip();
-        let count = (curve.from.distance(curve.to) / chip.y).min(PIECES_MAX) as u8 + 2;
-        for piece in curve.pieces(count) {
-            self.avoid(piece.grown(1.0), price);
+    fn avoid_segments(&mut self, curve: Curve, kind: Obstacle) {
+        let half_message = self.layout.usual_chip();
+        let lane_kind = match kind {
+            Obstacle::Line => Obstacle::Lane,
+            _ => Obstacle::LikelyLane,
+        };
+        let count =
+            (curve.from.distance(curve.to) / half_message.y).min(CURVE_SEGMENTS_MAX) as u8 + 2;
+        for segment in curve.pieces(count) {
+            self.avoid(segment.grown(1.0), kind);
+            let mut lane = segment.inset(-half_message.x, -half_message.y);
             // Messages that meet pass above each other.
-            let lanes = piece.inset(-chip.x, -chip.y);
-            let above = 1.6 * chip.y;
-            self.avoid(
-                Rect {
-                    y: lanes.y - above,
-                    h: lanes.h + above,
-                    ..lanes
-                },
-                if price == Price::Line {
-                    Price::Lane
-                } else {
-                    Price::LikelyLane
-                },
-            );
+            let headroom = 1.6 * half_message.y;
+            (lane.y, lane.h) = (lane.y - headroom, lane.h + headroom);
+            self.avoid(lane, lane_kind);
         }
     }
 
-    /// Takes room for a sign that has these widths and heights to choose from, the best first.
-    pub fn take(&mut self, wish: &Wish<'_>, sizes: &[(f64, f64)]) -> Option<Spot> {
-        for (curve, price) in std::mem::take(&mut self.ways) {
-            self.avoid_pieces(curve, price);
+    /// Finds and reserves space for a sign. `variants` are the widths and heights that it can have, the preferred one first.
+    pub fn place(&mut self, target: &Target<'_>, variants: &[(f64, f64)]) -> Option<Placement> {
+        for (curve, kind) in std::mem::take(&mut self.pending_curves) {
+            self.avoid_segments(curve, kind);
         }
-        let line = self.pen.sizes.line;
-        let (mut least, mut best) = (f64::MAX, None);
-        for (form, size) in sizes.iter().enumerate() {
-            if sizes[..form]
-                .iter()
-                .any(|better| better.0 <= size.0 && better.1 <= size.1)
-            {
+        let line_h = self.pen.sizes.line;
+        let (mut best_cost, mut best) = (f64::MAX, None);
+        for (variant, &(w, h)) in variants.iter().enumerate() {
+            let mut preferred = variants[..variant].iter();
+            if preferred.any(|&(other_w, other_h)| other_w <= w && other_h <= h) {
                 continue;
             }
-            // A better form is worth a few steps.
-            let handicap = 2.0 * form as f64 * line;
-            if let Some((cost, at)) = self.nearest(wish, *size, least - handicap) {
-                (least, best) = (cost + handicap, Some((form, at)));
+            // A preferred variant is worth some distance.
+            let penalty = 2.0 * variant as f64 * line_h;
+            if let Some((cost, rect)) = self.cheapest(target, (w, h), best_cost - penalty) {
+                (best_cost, best) = (cost + penalty, Some((variant, rect)));
             }
         }
-        let (form, at) = best?;
-        self.reserve(at.grown(AIR));
-        let (from, to) = link(at, wish.at);
-        let tether = (from.distance(to) > UNTETHERED * line).then(|| {
-            self.avoid(Rect::spanning(from, to).grown(1.0), Price::Line);
+        let (variant, rect) = best?;
+        self.reserve(rect.grown(MARGIN));
+        let (from, to) = tether_ends(rect, target.anchors);
+        let tether = (from.distance(to) > UNTETHERED_DISTANCE_MAX * line_h).then(|| {
+            self.avoid(Rect::spanning(from, to).grown(1.0), Obstacle::Line);
             path("M# #L# #", &[from.x, from.y, to.x, to.y])
         });
-        Some(Spot { form, at, tether })
+        Some(Placement {
+            variant,
+            rect,
+            tether,
+        })
     }
 
-    /// The best free place of a size, with its cost in pixels, if that is less than `least`.
-    fn nearest(&self, wish: &Wish<'_>, (w, h): (f64, f64), mut least: f64) -> Option<(f64, Rect)> {
-        let (line, stage) = (self.pen.sizes.line, self.layout.stage.grown(-2.0));
-        let reach = line
-            * if wish.urgency == Urgency::High {
-                REACH.1
-            } else {
-                REACH.0
-            };
-
-        let hull = wish.at.iter().copied().reduce(Rect::joined)?;
+    /// The cheapest position for a sign of this size, with its cost in pixels, if that is less than `best_cost`.
+    fn cheapest(
+        &self,
+        target: &Target<'_>,
+        (w, h): (f64, f64),
+        mut best_cost: f64,
+    ) -> Option<(f64, Rect)> {
+        let (line_h, stage) = (self.pen.sizes.line, self.layout.stage.grown(-2.0));
+        let reach = match target.priority {
+            Priority::High => line_h * HIGH_PRIORITY_DISTANCE_MAX,
+            _ => line_h * DISTANCE_MAX,
+        };
+        let hull = target.anchors.iter().copied().reduce(Rect::joined)?;
         let area = hull.inset(-reach - w, -reach - h).within(stage);
-        if least <= 0.0 || area.w < w || area.h < h {
+        if best_cost <= 0.0 || area.w < w || area.h < h {
             return None;
         }
-        let across = Places::along(area.x, area.w, w, 0.35 * line);
-        let down = Places::along(area.y, area.h, h, 0.2 * line);
-        // For each price and each row of places, a bit for each place that has this price.
-        let mut priced = [[0_u64; 64]; Price::Solid as usize + 1];
-        priced[Price::Free as usize] = [across.covering(area.x, area.w); 64];
-        let mut solid = Vec::new();
-        for (it, price) in self.taken.iter().filter(|(it, _)| it.overlaps(area)) {
-            let columns = across.covering(it.x, it.w);
-            for row in bits(down.covering(it.y, it.h)) {
-                priced[*price as usize][row] |= columns;
+        let columns = GridAxis::new(area.x, area.w, w, 0.35 * line_h);
+        let rows = GridAxis::new(area.y, area.h, h, 0.2 * line_h);
+        // `covers[kind][row]` has a bit for each column in which the sign would cover an obstacle of that kind.
+        let mut covers = [[0_u64; 64]; Obstacle::Solid as usize + 1];
+        covers[Obstacle::Nothing as usize] = [columns.touching(area.x, area.w); 64];
+        let mut solids = Vec::new();
+        for (rect, kind) in self
+            .obstacles
+            .iter()
+            .filter(|(rect, _)| rect.overlaps(area))
+        {
+            let touched_columns = columns.touching(rect.x, rect.w);
+            for row in set_bits(rows.touching(rect.y, rect.h)) {
+                covers[*kind as usize][row] |= touched_columns;
             }
-            solid.extend((*price == Price::Solid).then_some(*it));
+            solids.extend((*kind == Obstacle::Solid).then_some(*rect));
         }
-        let apart =
-            |at: Rect, all: &[Rect]| all.iter().fold(f64::MAX, |it, of| it.min(at.gap(*of)));
         let mut best = None;
-        for price in 0..=wish.urgency as usize {
-            // If it has to hide a wire, it should hide little.
-            let worth = line * WORTH[price]
-                + if price == Price::Line as usize {
-                    w + h
-                } else {
-                    0.0
-                };
+        for kind in 0..=target.priority as usize {
+            let mut cover_cost = line_h * COVER_COSTS[kind];
+            // A sign that has to hide a wire should be small.
+            if kind == Obstacle::Line as usize {
+                cover_cost += w + h;
+            }
             // The rows in the middle come first, so that most others need no test.
-            let outwards = (0..down.count).map(|i| match i % 2 {
-                0 => down.count / 2 + i / 2,
-                _ => down.count / 2 - 1 - i / 2,
+            let outwards = (0..rows.count).map(|i| match i % 2 {
+                0 => rows.count / 2 + i / 2,
+                _ => rows.count / 2 - 1 - i / 2,
             });
             for row in outwards {
-                let y = down.at(row);
-                let above = (hull.y - y - h).max(y - hull.bottom()).max(0.0);
-                if worth + above >= least {
+                let y = rows.position(row);
+                let vertical_gap = (hull.y - y - h).max(y - hull.bottom()).max(0.0);
+                if cover_cost + vertical_gap >= best_cost {
                     continue;
                 }
-                let dearer = priced[price + 1..].iter().fold(0, |all, it| all | it[row]);
-                for column in bits(priced[price][row] & !dearer) {
-                    let at = Rect::new(across.at(column), y, w, h);
-                    let dx = (at.x + 0.5 * w - wish.towards.x).abs();
-                    let dy = (y + 0.5 * h - wish.towards.y).abs();
-                    let mut cost = worth + 0.25 * dx.min(2.0 * dy) + 0.05 * (dx + dy);
-                    if cost + above.max(dx - 0.5 * w - hull.w) >= least {
+                let covers_worse = covers[kind + 1..]
+                    .iter()
+                    .fold(0, |mask, worse| mask | worse[row]);
+                for column in set_bits(covers[kind][row] & !covers_worse) {
+                    let rect = Rect::new(columns.position(column), y, w, h);
+                    let dx = (rect.x + 0.5 * w - target.towards.x).abs();
+                    let dy = (y + 0.5 * h - target.towards.y).abs();
+                    let mut cost = cover_cost + 0.25 * dx.min(2.0 * dy) + 0.05 * (dx + dy);
+                    if cost + vertical_gap.max(dx - 0.5 * w - hull.w) >= best_cost {
                         continue;
                     }
-                    let own = apart(at, wish.at);
-                    cost += own;
-                    if own > reach || cost >= least {
+                    let anchor_gap = min_gap(rect, target.anchors);
+                    cost += anchor_gap;
+                    if anchor_gap > reach || cost >= best_cost {
                         continue;
                     }
-                    let rival = apart(at, wish.rivals);
-                    cost += 3.0 * (own - rival).max(0.0);
+                    let neighbour_gap = min_gap(rect, target.neighbours);
+                    cost += 3.0 * (anchor_gap - neighbour_gap).max(0.0);
                     // A long sign between two neighbours has no tether, and seems to belong to both.
-                    if w > 6.0 * line && own <= UNTETHERED * line && rival < line {
-                        cost += 3.0 * line;
+                    let is_untethered = anchor_gap <= UNTETHERED_DISTANCE_MAX * line_h;
+                    if w > 6.0 * line_h && is_untethered && neighbour_gap < line_h {
+                        cost += 3.0 * line_h;
                     }
                     // A tether should not run through a text or a body either. A minor sign is not worth that.
-                    let (from, to) = link(at, wish.at);
+                    let (from, to) = tether_ends(rect, target.anchors);
                     let tether = Rect::spanning(from, to).grown(-0.5);
-                    if cost < least && solid.iter().any(|it| it.overlaps(tether)) {
-                        if wish.urgency == Urgency::Low {
+                    if cost < best_cost && solids.iter().any(|solid| solid.overlaps(tether)) {
+                        if target.priority == Priority::Low {
                             continue;
                         }
-                        cost += line * WORTH[Price::Likely as usize];
+                        cost += line_h * COVER_COSTS[Obstacle::LikelyWire as usize];
                     }
-                    if cost < least {
-                        (least, best) = (cost, Some((cost, at)));
+                    if cost < best_cost {
+                        (best_cost, best) = (cost, Some((cost, rect)));
                     }
                 }
             }
@@ -312,60 +319,61 @@ impl<'a> Signs<'a> {
     }
 }
 
-/// The places that are tried for a sign in one direction. There are fewer than 64, so that a set of them is one number.
-struct Places {
+/// The candidate positions of a sign along one axis. There are fewer than 64, so that a set of them is one `u64`.
+struct GridAxis {
     first: f64,
     step: f64,
     count: usize,
-    /// The length of the sign.
-    length: f64,
+    sign_length: f64,
 }
 
-impl Places {
-    /// Places about `step` apart, from one end of a room to the other. One of them is in its middle.
-    fn along(first: f64, room: f64, length: f64, step: f64) -> Places {
-        let steps = 2 * (((room - length) / (2.0 * step)) as usize + 1).min(31);
-        Places {
+impl GridAxis {
+    /// Positions about `step` apart, from one end of the available length to the other. One of them is in the middle.
+    fn new(first: f64, available: f64, sign_length: f64, step: f64) -> GridAxis {
+        let steps = 2 * (((available - sign_length) / (2.0 * step)) as usize + 1).min(31);
+        GridAxis {
             first,
-            step: ((room - length) / steps as f64).max(1e-6),
+            step: ((available - sign_length) / steps as f64).max(1e-6),
             count: steps + 1,
-            length,
+            sign_length,
         }
     }
 
-    fn at(&self, place: usize) -> f64 {
-        self.first + place as f64 * self.step
+    fn position(&self, index: usize) -> f64 {
+        self.first + index as f64 * self.step
     }
 
-    /// The places at which the sign would touch something that begins at `start`.
-    fn covering(&self, start: f64, length: f64) -> u64 {
-        let before =
-            |at: f64| (1 << (((at - self.first) / self.step + 1.0) as usize).min(self.count)) - 1;
-        let [low, high]: [u64; 2] = [start - self.length - AIR, start + length + AIR].map(before);
+    /// The set of positions at which the sign would touch an interval.
+    fn touching(&self, start: f64, length: f64) -> u64 {
+        let up_to = |limit: f64| {
+            (1 << (((limit - self.first) / self.step + 1.0) as usize).min(self.count)) - 1
+        };
+        let [low, high]: [u64; 2] =
+            [start - self.sign_length - MARGIN, start + length + MARGIN].map(up_to);
         high & !low
     }
 }
 
-/// The numbers of the bits that are set.
-fn bits(mut set: u64) -> impl Iterator<Item = usize> {
+/// The indices of the bits that are set.
+fn set_bits(mut mask: u64) -> impl Iterator<Item = usize> {
     std::iter::from_fn(move || {
-        let lowest = (set != 0).then_some(set.trailing_zeros() as usize);
-        set &= set.wrapping_sub(1);
+        let lowest = (mask != 0).then_some(mask.trailing_zeros() as usize);
+        mask &= mask.wrapping_sub(1);
         lowest
     })
 }
 
-/// The ends of the shortest line from a sign to the nearest of the things that it belongs to.
-fn link(sign: Rect, owners: &[Rect]) -> (Point, Point) {
-    let nearer = |one: Rect, other: Rect| {
-        if sign.gap(one) <= sign.gap(other) {
-            one
-        } else {
-            other
-        }
-    };
-    let owner = owners.iter().copied().reduce(nearer).unwrap_or(sign);
-    let from = sign.closest(owner.centre());
-    let to = owner.closest(from);
+fn min_gap(sign: Rect, others: &[Rect]) -> f64 {
+    others
+        .iter()
+        .fold(f64::MAX, |min, other| min.min(sign.gap(*other)))
+}
+
+/// The ends of the shortest line from a sign to its nearest anchor.
+fn tether_ends(sign: Rect, anchors: &[Rect]) -> (Point, Point) {
+    let nearer = |a: Rect, b: Rect| if sign.gap(a) <= sign.gap(b) { a } else { b };
+    let anchor = anchors.iter().copied().reduce(nearer).unwrap_or(sign);
+    let from = sign.closest(anchor.centre());
+    let to = anchor.closest(from);
     (sign.closest(to), to)
 }

@@ -1,9 +1,9 @@
-//! The stage in plain lines, for screen readers and terminals.
+//! The text alternative of the stage, for screen readers and terminals.
 
 use narration::phrases::places::{cuts, places};
 use narration::quantity::{duration, listed, timestamp};
 use narration::{Wording, true_values};
-use replication::primitives::ids::{KeyId, Value};
+use replication::primitives::ids::{KeyId, Value, WriteId};
 use replication::run::{NodeView, Role, Run};
 use replication::trace::MessageKind;
 use run_index::{Lag, Moment};
@@ -12,39 +12,39 @@ use text::{tr, trn};
 
 use crate::index::SceneIndex;
 use crate::stage::notes::health;
-use crate::stage::people;
+use crate::stage::replicas::spoken::replicated_keys;
+use crate::stage::{backups, people};
 
-/// The stage in plain lines, for screen readers and terminals.
+/// Describes the stage in lines of text: the time, each client, each node, the links, the backups and the messages in flight.
 pub fn text_alternative(run: &dyn Run, index: &SceneIndex) -> Vec<String> {
     let moment = Moment::new(run, index);
-    let mut lines =
-        vec![tr!(context: "a moment of the run", "At {time}.", time = timestamp(moment.now_us))];
-    lines.extend(moment.clients().iter().map(|client| {
-        let doing = people::doing(&moment, client);
-        let aside = people::aside(&moment, client);
-        let aside = aside.map_or(String::new(), |(_, said)| tr!(", and {said}"));
-        tr!(context: "who does what", "{who} {doing}{and_more}.", who = moment.names.client(client.id), and_more = aside)
-    }));
-    lines.extend(
-        moment
-            .real_nodes()
-            .iter()
-            .map(|node| node_line(&moment, node)),
-    );
+    let time = timestamp(moment.now_us);
+    let mut lines = vec![tr!(context: "a moment of the run", "At {time}.")];
+    for client in moment.clients() {
+        let (who, doing) = (
+            moment.names.client(client.id),
+            people::doing(&moment, client),
+        );
+        let session = people::session_text(&moment, client);
+        let and_more = session.map_or(String::new(), |text| tr!(", and {said}", said = text.aria));
+        lines.push(tr!(context: "who does what", "{who} {doing}{and_more}."));
+    }
+    for node in moment.real_nodes() {
+        lines.push(node_line(&moment, node));
+    }
     lines.extend(true_values(run, index));
     lines.extend(link_lines(&moment));
-    let backups = crate::stage::backups::words(&moment);
-    lines.extend(backups);
-    lines.extend(flying(&moment));
+    lines.extend(backups::summary(&moment));
+    lines.extend(in_flight_line(&moment));
     lines
 }
 
 /// Which links are cut, and which are slow.
 fn link_lines(moment: &Moment<'_>) -> Vec<String> {
     let links = moment.run.links();
-    let cut = cuts(&links).into_iter().map(|(from, to, both)| {
+    let cut = cuts(&links).into_iter().map(|(from, to, is_two_way)| {
         let (from, to) = (places(moment, from, to), places(moment, to, from));
-        if both {
+        if is_two_way {
             tr!(context: "a network link", "Cut: {from} from {to}.")
         } else {
             tr!(context: "a network link", "Cut one way: from {from} to {to}.")
@@ -62,8 +62,40 @@ fn link_lines(moment: &Moment<'_>) -> Vec<String> {
     lines
 }
 
+/// A node's role, values, pending requests and health.
 fn node_line(moment: &Moment<'_>, node: &NodeView) -> String {
-    let name = moment.names.node(node.id);
+    let mut parts = role_phrases(moment, node);
+    let keys = replicated_keys(moment, node).into_iter();
+    let values: Vec<String> = keys.map(|key| value_phrase(moment, node, key)).collect();
+    if !values.is_empty() {
+        let values = listed(&values);
+        parts.push(if node.up {
+            tr!(context: "said of a replica", "shows {values}")
+        } else {
+            tr!(context: "said of a replica", "would show {values}")
+        });
+    }
+    let pending = if node.up { &node.waiting[..] } else { &[] };
+    for waiting in pending {
+        let what = match waiting.write {
+            Some(write) => format!("#{}", write.0),
+            None => tr!(context: "noun: a client’s request", "a read").to_owned(),
+        };
+        let (have, need) = (waiting.have, waiting.need);
+        parts.push(tr!(context: "said of a replica that waits for answers", "has {have} of {need} for {what}"));
+    }
+    if parts.is_empty() {
+        parts.push(tr!(context: "said of a replica", "holds no copy").to_owned());
+    }
+    let (who, does) = (moment.names.node(node.id), listed(&parts));
+    let mut line = vec![tr!(context: "who does what", "{who} {does}.")];
+    for note in health::notes(moment, node) {
+        line.push(tr!("Also, {clause}.", clause = note.aria));
+    }
+    sentences(&line)
+}
+
+fn role_phrases(moment: &Moment<'_>, node: &NodeView) -> Vec<String> {
     let mut parts = Vec::new();
     if !node.up {
         parts.push(tr!(context: "said of a replica", "is down").to_owned());
@@ -73,7 +105,7 @@ fn node_line(moment: &Moment<'_>, node: &NodeView) -> String {
         if moment.is_leader(node.id) {
             parts.push(tr!(context: "said of a replica", "leads its region").to_owned());
         }
-        parts.extend(behind_words(moment, node));
+        parts.extend(lag_phrase(moment, node));
     } else if moment.is_deposed(node) {
         parts.push(tr!("believes that it leads, and was replaced").to_owned());
     } else if moment.is_leader(node.id) {
@@ -85,62 +117,26 @@ fn node_line(moment: &Moment<'_>, node: &NodeView) -> String {
             Role::Candidate => {
                 parts.push(tr!(context: "said of a replica", "asks to lead").to_owned())
             }
-            _ => parts.extend(behind_words(moment, node)),
+            _ => parts.extend(lag_phrase(moment, node)),
         }
     }
     if node.up && node.paused {
         parts.push(tr!(context: "said of a replica", "is paused").to_owned());
     }
 
-    let keys = (0..moment.structure.keys).map(KeyId);
-    let held = keys.filter(|key| {
-        moment.replicas_of(*key).contains(&node.id) && node.held.len() > usize::from(key.0)
-    });
-    let values: Vec<String> = held
-        .map(|key| {
-            let name = moment.names.key(key);
-            let first = node.held[usize::from(key.0)];
-            match (first.write, first.value) {
-                (None, Value::Absent) => {
-                    tr!(context: "in “shows no …”: the key has no value", "no {key}", key = name)
-                }
-                _ => {
-                    let held = moment.siblings_text(&node.held, &node.siblings, key);
-                    tr!(context: "a key and its value", "{key} {value}", key = name, value = held)
-                }
-            }
-        })
-        .collect();
-    if !values.is_empty() {
-        let values = listed(&values);
-        parts.push(if node.up {
-            tr!(context: "said of a replica", "shows {values}")
-        } else {
-            tr!(context: "said of a replica", "would show {values}")
-        });
-    }
-    for waiting in node.waiting.iter().filter(|_| node.up) {
-        let what = waiting.write.map_or(
-            tr!(context: "noun: a client’s request", "a read").to_owned(),
-            |write| format!("#{}", write.0),
-        );
-        parts.push(tr!(
-            context: "said of a replica that waits for answers", "has {have} of {need} for {what}",
-            have = waiting.have, need = waiting.need
-        ));
-    }
-    if parts.is_empty() {
-        parts.push(tr!(context: "said of a replica", "holds no copy").to_owned());
-    }
-    let mut all =
-        vec![tr!(context: "who does what", "{who} {does}.", who = name, does = listed(&parts))];
-    for note in health::notes(moment, node) {
-        all.push(tr!("Also, {clause}.", clause = note.said));
-    }
-    sentences(&all)
+    parts
 }
 
-fn behind_words(moment: &Moment<'_>, node: &NodeView) -> Option<String> {
+fn value_phrase(moment: &Moment<'_>, node: &NodeView, key: KeyId) -> String {
+    let (name, held) = (moment.names.key(key), node.held[usize::from(key.0)]);
+    if held.write.is_none() && held.value == Value::Absent {
+        return tr!(context: "in “shows no …”: the key has no value", "no {key}", key = name);
+    }
+    let value = moment.siblings_text(&node.held, &node.siblings, key);
+    tr!(context: "a key and its value", "{key} {value}", key = name)
+}
+
+fn lag_phrase(moment: &Moment<'_>, node: &NodeView) -> Option<String> {
     let Lag { entries, us, .. } = moment.replica_lag(node)?;
 
     Some(match entries {
@@ -156,14 +152,14 @@ fn behind_words(moment: &Moment<'_>, node: &NodeView) -> Option<String> {
     })
 }
 
-/// The messages on the wire, in one line.
-fn flying(moment: &Moment<'_>) -> Option<String> {
-    let mut writes: Vec<String> = Vec::new();
+/// The writes and snapshots in flight, in one line.
+fn in_flight_line(moment: &Moment<'_>) -> Option<String> {
+    let mut phrases: Vec<String> = Vec::new();
     for seq in moment.in_flight() {
         let Some((_, message)) = moment.message(*seq) else {
             continue;
         };
-        let carries_one = matches!(
+        let carries_write = matches!(
             message.kind,
             MessageKind::Write
                 | MessageKind::Append
@@ -173,13 +169,13 @@ fn flying(moment: &Moment<'_>) -> Option<String> {
                 | MessageKind::Handoff
                 | MessageKind::Repair
         );
+        let to = || moment.place_name(message.to);
         if message.kind == MessageKind::Snapshot {
-            writes.push(tr!(context: "a message on its way", "a snapshot to {to}", to = moment.place_name(message.to)));
-        }
-        if carries_one && let Some(write) = message.carries.write {
-            writes.push(tr!(context: "a message on its way", "#{number} to {to}", number = write.0, to = moment.place_name(message.to)));
+            phrases.push(tr!(context: "a message on its way", "a snapshot to {to}", to = to()));
+        } else if carries_write && let Some(WriteId(number)) = message.carries.write {
+            phrases.push(tr!(context: "a message on its way", "#{number} to {to}", to = to()));
         }
     }
-    writes.dedup();
-    (!writes.is_empty()).then(|| tr!("On the wire: {messages}.", messages = listed(&writes)))
+    phrases.dedup();
+    (!phrases.is_empty()).then(|| tr!("On the wire: {messages}.", messages = listed(&phrases)))
 }

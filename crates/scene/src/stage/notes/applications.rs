@@ -1,4 +1,6 @@
-//! What applications do: a hand-over on its way, a read with its own routing, a pool, and a stale value stored again.
+//! Notes on what applications do: hand-overs, per-read routing, connection pools, and stale values that are stored again.
+//!
+//! A *hand-over* passes work from one client to another, outside the database. It is drawn as an arrow with an envelope.
 
 use narration::role_names::stage_name;
 use replication::primitives::ids::{ClientId, OpId, PartitionId, Place};
@@ -9,103 +11,98 @@ use run_index::{Moment, SentHandover};
 use text::tr;
 
 use super::icons::Icon;
-use super::{Fate, Note, Piece};
+use super::note::{Element, Note, ValueState};
 use crate::shapes::geometry::{Curve, Point, Rect};
 use crate::shapes::tone::Tone;
-use crate::stage::Context;
+use crate::stage::context::Context;
 use crate::stage::pen::Pen;
-use crate::stage::signs::Signs;
-use crate::stage::wires::arrows::arrow;
+use crate::stage::signs::SignLayer;
+use crate::stage::wires::arrows::draw_arrow;
 
-/// For each client, the last hand-over that has left for it, until the client has gone on to another step.
+/// For each client, the last hand-over that has been sent to it, until the client has gone on to a later step.
 pub(in crate::stage) fn handovers(moment: &Moment<'_>) -> Vec<SentHandover> {
-    let mut last: Vec<SentHandover> = Vec::new();
+    let mut current: Vec<SentHandover> = Vec::new();
     for plan in moment.run.scenario().handovers() {
-        let is_past = |op: OpId| (plan.to.number + 1..OpId::SCRIPTED).contains(&op.number);
-        let handed = moment
-            .handed(plan)
-            .filter(|it| it.left.index() < moment.happened);
-        if let Some(handed) = handed
-            && !last_op(moment, plan.to.client).is_some_and(|(op, _)| is_past(op))
+        let receiver = plan.to.client;
+        // Operations from `SCRIPTED` on come from the script, and are no steps.
+        let later_steps = plan.to.number + 1..OpId::SCRIPTED;
+        if let Some(handover) = moment.handed(plan)
+            && handover.left.index() < moment.happened
+            && !last_op(moment, receiver).is_some_and(|(op, _)| later_steps.contains(&op.number))
         {
-            last.retain(|other| other.plan.to.client != plan.to.client);
-            last.push(handed);
+            current.retain(|other| other.plan.to.client != receiver);
+            current.push(handover);
         }
     }
-    last
+    current
 }
 
-/// Draws each hand-over as an arrow from one person to the other, with an envelope on its way.
+/// Draws each hand-over as an arrow from one person to the other, with an envelope while it is in flight.
 pub(in crate::stage) fn draw_handovers(
     context: &Context<'_>,
     handovers: &[SentHandover],
-    ground: &mut Pen<'_>,
-    signs: &mut Signs<'_>,
+    background: &mut Pen<'_>,
+    signs: &mut SignLayer<'_>,
 ) {
     let (layout, tone) = (context.layout, Tone::Client.class());
-    for handed in handovers {
-        let seat = |op: OpId| layout.people[usize::from(op.client.0)].body;
-        let curve = way(seat(handed.plan.from), seat(handed.plan.to), layout.stage);
-        ground.path(&format!("handover tether {tone}"), curve.path());
-        arrow(signs, tone, curve, 0.96);
-        // Notes keep clear of the whole way, so that they stay where they are while the envelope moves.
+    for handover in handovers {
+        let body = |op: OpId| layout.people[usize::from(op.client.0)].body;
+        let (sender, receiver) = (body(handover.plan.from), body(handover.plan.to));
+        let curve = handover_curve(sender, receiver, layout.stage);
+        background.path(&format!("handover tether {tone}"), curve.path());
+        draw_arrow(signs, tone, curve, 0.96);
+        // Notes keep clear of the whole curve, so that they stay where they are while the envelope moves.
         let side = 2.2 * layout.sizes.chip_r;
         for step in 0..=16 {
             signs.reserve(Rect::around(curve.at(f64::from(step) / 16.0), side, side));
         }
-        let (passed_us, whole_us) = (
-            context.moment.now_us.saturating_sub(handed.left_us),
-            handed.arrives_us - handed.left_us,
-        );
-        if passed_us < whole_us {
-            let at = curve.at(passed_us as f64 / whole_us as f64);
-            let body = Rect::around(at, side, 0.7 * side);
-            signs
-                .pen
-                .rect(&format!("envelope tag-body {tone}"), body, 2.0);
-            signs
-                .pen
-                .path(&format!("icon {tone}"), Icon::Flap.path(at, side));
+        let elapsed_us = context.moment.now_us.saturating_sub(handover.left_us);
+        let total_us = handover.arrives_us - handover.left_us;
+        if elapsed_us < total_us {
+            let centre = curve.at(elapsed_us as f64 / total_us as f64);
+            let (pen, envelope) = (&mut signs.pen, Rect::around(centre, side, 0.7 * side));
+            pen.rect(&format!("envelope tag-body {tone}"), envelope, 2.0);
+            pen.path(&format!("icon {tone}"), Icon::Flap.path(centre, side));
         }
     }
 }
 
-/// A curve between the edges of two people. It bends away from the middle of the stage, where the copies are.
-fn way(from: Rect, to: Rect, stage: Rect) -> Curve {
-    let (a, b, r) = (from.centre(), to.centre(), 0.5 * from.w);
-    let middle = Point::new(0.5 * (a.x + b.x), 0.5 * (a.y + b.y));
-    let scale = 2.0 * r / a.distance(b).max(1.0);
-    let (dx, dy) = ((b.y - a.y) * scale, (a.x - b.x) * scale);
-    let (one, other) = (middle.moved(dx, dy), middle.moved(-dx, -dy));
-    let is_outer = one.distance(stage.centre()) > other.distance(stage.centre());
-    let bend = if is_outer { one } else { other };
-    let bend = Rect::around(bend, r, r).within(stage).centre();
-    let edge = |of: Point| {
-        let share = 1.15 * r / of.distance(bend).max(1.0);
-        of.moved((bend.x - of.x) * share, (bend.y - of.y) * share)
+/// A curve between the edges of two people's circles. It bends away from the middle of the stage, where the replicas are.
+fn handover_curve(sender: Rect, receiver: Rect, stage: Rect) -> Curve {
+    let (from, to, radius) = (sender.centre(), receiver.centre(), 0.5 * sender.w);
+    let middle = Point::new(0.5 * (from.x + to.x), 0.5 * (from.y + to.y));
+    // The bend is one diameter to the left or to the right of the straight line.
+    let scale = 2.0 * radius / from.distance(to).max(1.0);
+    let (dx, dy) = ((to.y - from.y) * scale, (from.x - to.x) * scale);
+    let (left, right) = (middle.moved(dx, dy), middle.moved(-dx, -dy));
+    let is_left_outer = left.distance(stage.centre()) > right.distance(stage.centre());
+    let bend = if is_left_outer { left } else { right };
+    let bend = Rect::around(bend, radius, radius).within(stage).centre();
+    let edge = |centre: Point| {
+        let t = 1.15 * radius / centre.distance(bend).max(1.0);
+        centre.moved((bend.x - centre.x) * t, (bend.y - centre.y) * t)
     };
     Curve {
-        from: edge(a),
+        from: edge(from),
         bend,
-        to: edge(b),
+        to: edge(to),
     }
 }
 
-/// The notes of a client.
+/// The notes beside a client.
 pub(super) fn of_client(
     moment: &Moment<'_>,
     client: ClientId,
     handovers: &[SentHandover],
 ) -> Vec<Note> {
-    let mut all = handovers.iter();
-    let handed = all.find(|handed| handed.plan.to.client == client);
-    let all = [
+    let handover = handovers.iter().find(|sent| sent.plan.to.client == client);
+    let notes = [
         stale_refill(moment, client),
-        pool(moment, client),
-        handed.map(|handed| taken_over(moment, handed)),
-        own_routing(moment, client),
+        connection_pool(moment, client),
+        handover.map(|handover| handover_note(moment, handover)),
+        read_routing(moment, client),
     ];
-    all.into_iter().flatten().collect()
+    notes.into_iter().flatten().collect()
 }
 
 fn last_op(moment: &Moment<'_>, client: ClientId) -> Option<(OpId, Action)> {
@@ -115,31 +112,26 @@ fn last_op(moment: &Moment<'_>, client: ClientId) -> Option<(OpId, Action)> {
     }
 }
 
-fn taken_over(moment: &Moment<'_>, handed: &SentHandover) -> Note {
-    let giver = moment.names.client(handed.plan.from.client);
-    let long = if moment.now_us < handed.arrives_us {
+/// The note beside the receiver of a hand-over.
+fn handover_note(moment: &Moment<'_>, handover: &SentHandover) -> Note {
+    let giver = moment.names.client(handover.plan.from.client);
+    let long = if moment.now_us < handover.arrives_us {
         tr!("waits for {giver}")
     } else {
         tr!("heard from {giver}")
     };
-    let note = Note::new(
-        "handover",
-        Tone::Client,
-        &[
-            &long,
-            &tr!(context: "work taken over from a person", "from {giver}"),
-        ],
-    );
-    let note = note.since_us(handed.left_us);
-    if handed.plan.carries_token {
+    let short = tr!(context: "work taken over from a person", "from {giver}");
+    let note = Note::new("handover", Tone::Client, &[&long, &short]).since_us(handover.left_us);
+    if handover.plan.carries_token {
         note.icon(Icon::Token)
-            .said(tr!("{heard}, with the token", heard = long))
+            .aria(tr!("{heard}, with the token", heard = long))
     } else {
-        note.said(long)
+        note.aria(long)
     }
 }
 
-fn own_routing(moment: &Moment<'_>, client: ClientId) -> Option<Note> {
+/// Where a client's last read goes, if that read has a policy of its own.
+fn read_routing(moment: &Moment<'_>, client: ClientId) -> Option<Note> {
     let (op, Action::Read { .. }) = last_op(moment, client)? else {
         return None;
     };
@@ -154,71 +146,63 @@ fn own_routing(moment: &Moment<'_>, client: ClientId) -> Option<Note> {
     };
     let long = tr!("this read: {whom}");
     let note = Note::new("routing", Tone::Client, &[&long, whom]);
-    Some(note.icon(Icon::Pin).object().said(&*long))
+    Some(note.icon(Icon::Pin).indicator().aria(&*long))
 }
 
-/// Where a pool has sent its last write.
-fn pool(moment: &Moment<'_>, client: ClientId) -> Option<Note> {
+/// The node to which a connection pool has sent its last write, with a warning if another node leads.
+fn connection_pool(moment: &Moment<'_>, client: ClientId) -> Option<Note> {
     moment.run.scenario().pool(client)?;
-    let (node, partition) = moment
-        .recent_records()
-        .find_map(|record| match record.kind {
-            Kind::Sent {
-                from,
-                to: Place::Node(node),
-                message: MessageKind::Write,
-                carries,
-                ..
-            } if from == Place::Client(client) => Some((node, carries.partition)),
-            _ => None,
-        })?;
+    let mut records = moment.recent_records();
+    let (node, partition) = records.find_map(|record| match record.kind {
+        Kind::Sent {
+            from,
+            to: Place::Node(node),
+            message: MessageKind::Write,
+            carries,
+            ..
+        } if from == Place::Client(client) => Some((node, carries.partition)),
+        _ => None,
+    })?;
     let leader = moment.leader(partition.unwrap_or(PartitionId(0)));
     let replica = &stage_name(moment, node);
     let (tone, short) = if leader.is_some_and(|(leader, _)| leader != node) {
-        (
-            Tone::Warn,
-            tr!(context: "a pool of connections", "still on {replica}"),
-        )
+        let text = tr!(context: "a pool of connections", "still on {replica}");
+        (Tone::Warn, text)
     } else {
-        (
-            Tone::Client,
-            tr!(context: "a pool of connections", "on {replica}"),
-        )
+        let text = tr!(context: "a pool of connections", "on {replica}");
+        (Tone::Client, text)
     };
     let long = tr!(context: "a pool of connections", "pool {on_replica}", on_replica = short);
     let note = Note::new("pool", tone, &[&long, &short]);
-    Some(note.icon(Icon::Pin).object().said(&*long))
+    Some(note.icon(Icon::Pin).indicator().aria(&*long))
 }
 
 /// A stale value that the client has stored, until a later write replaces it.
 fn stale_refill(moment: &Moment<'_>, client: ClientId) -> Option<Note> {
-    let violations = moment.run.violations().iter().rev();
-    let mut so_far = violations
-        .filter(|it| it.promise == Promise::NoStaleRefill && it.at.index() < moment.happened);
-    let write = so_far.find_map(|violation| match moment.record(violation.at)?.kind {
-        Kind::Ended { op, .. } if op.client == client => moment.write_of(op),
-        _ => None,
-    })?;
+    let write = moment
+        .run
+        .violations()
+        .iter()
+        .rev()
+        .filter(|violation| violation.promise == Promise::NoStaleRefill)
+        .filter(|violation| violation.at.index() < moment.happened)
+        .find_map(|violation| match moment.record(violation.at)?.kind {
+            Kind::Ended { op, .. } if op.client == client => moment.write_of(op),
+            _ => None,
+        })?;
     let key = moment.index.writes.get(write)?.key;
     let newest = moment.index.acks.newest(key, moment.happened)?;
-    let stays = newest.write == write;
+    if newest.write != write {
+        return None;
+    }
     let key = moment.names.key(key);
     let long = tr!("stale, and stays in {key}");
-    let note = Note::new(
-        "refill",
-        Tone::Warn,
-        &[
-            &long,
-            tr!("stale, and stays"),
-            tr!(context: "a value", "stays"),
-        ],
-    );
-    let note = note
+    let short = tr!(context: "a value", "stays");
+    let wordings = [&*long, tr!("stale, and stays"), short];
+    let note = Note::new("refill", Tone::Warn, &wordings)
         .icon(Icon::Again)
+        .with(Element::value(moment, write, ValueState::Present))
         .since(moment.record(newest.seq))
-        .with(Piece::of(moment, write, Fate::Kept));
-    stays.then(|| {
-        note.said(tr!("has stored a value that is stale, and stays in {key}"))
-            .verdict()
-    })
+        .aria(tr!("has stored a value that is stale, and stays in {key}"));
+    Some(note.verdict())
 }

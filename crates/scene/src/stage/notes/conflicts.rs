@@ -1,357 +1,239 @@
-//! Two writes meet at a copy: both values, the rule that chooses, what the rule looks at, and the loser struck out.
+//! The note on a write conflict at a replica: the rule that has resolved it, and a row for each of the two writes.
+//!
+//! A row has the write's value, struck out if it has lost, and what the rule compares, such as a timestamp.
 
 use narration::quantity::decimal;
 use narration::{VectorWording, Wording};
-use replication::primitives::ids::{Change, KeyId, NodeId, Value, Version, WriteId};
+use replication::primitives::ids::{Change, KeyId, Value, Version, WriteId};
 use replication::run::NodeView;
-use replication::trace::{Kept, Kind, Record};
+use replication::trace::{Kept, Kind};
 use run_index::Moment;
 use text::{tr, trn};
 
+use super::collision::Collision;
 use super::icons::Icon;
-use super::timers::reading;
-use super::{Fate, Note, Piece};
+use super::note::{Element, Line, Note, ValueState};
+use super::timers::clock_text;
 use crate::appearance::Appearance;
 use crate::shapes::tone::Tone;
 
-/// The most items of a merged set that are listed.
+/// The limit on the listed items of a merged set.
 const ITEMS_MAX: usize = 5;
-/// From how many siblings on they are drawn as a pile. So many of them are listed.
+/// From this many siblings on, the note is about their number, and lists only this many.
 const PILE_MIN: usize = 4;
+/// The [`Version::revision_hash`] of a deletion. That of an edit is higher.
+const DELETION_HASH: u16 = 0;
 
-/// The last meeting of two writes.
-struct Meeting {
-    at_us: u64,
-    node: NodeId,
-    key: KeyId,
-    there: WriteId,
-    came: WriteId,
-    kept: Kept,
-    /// Whether neither writer had seen the other's write.
-    is_conflict: bool,
-}
-
-impl Meeting {
-    fn of(moment: &Moment<'_>, record: &Record) -> Option<Meeting> {
-        match record.kind {
-            Kind::Conflict {
-                node,
-                key,
-                there,
-                came,
-                kept,
-            } => Some(Meeting {
-                at_us: record.at.0,
-                node,
-                key,
-                there,
-                came,
-                kept,
-                is_conflict: true,
-            }),
-            // A write may also lose because it comes late, or because its clock was behind.
-            Kind::Stored {
-                node,
-                key,
-                write: came,
-                newest: false,
-                ..
-            } => {
-                let there = moment.nodes()[usize::from(node.0)]
-                    .held
-                    .get(usize::from(key.0))?
-                    .write?;
-                (there != came).then_some(Meeting {
-                    at_us: record.at.0,
-                    node,
-                    key,
-                    there,
-                    came,
-                    kept: Kept::There,
-                    is_conflict: overlap(moment, there, came),
-                })
-            }
-            _ => None,
-        }
-    }
-}
-
-/// Whether each of two writes began before the other one had ended.
-fn overlap(moment: &Moment<'_>, one: WriteId, other: WriteId) -> bool {
-    let facts = |write| {
-        moment
-            .index
-            .requests
-            .get(moment.index.writes.get(write)?.op)
-    };
-    let began_during = |one, other| {
-        let both = facts(one).zip(facts(other));
-        both.is_some_and(|(one, other)| other.end.is_none_or(|end| one.invoked < end.seq))
-    };
-    began_during(one, other) && began_during(other, one)
-}
-
-/// The last meeting of two writes, if it was at this node.
+/// The note on the latest collision of two writes, if that was at this node.
 pub(super) fn note(moment: &Moment<'_>, node: &NodeView) -> Option<Note> {
     if !moment.is_leaderless() && !moment.is_multi_leader() {
         return None;
     }
-    // A conflict tells more than the late copies of its loser that follow it.
-    let meetings = || {
-        moment
-            .since_last_write()
-            .filter_map(|record| Meeting::of(moment, record))
-    };
-    let last = meetings()
-        .find(|it| it.is_conflict)
-        .or_else(|| meetings().next())?;
-    // The same two writes meet at other copies too. The note stays where they met first.
-    let is_same = |it: &Meeting| {
-        [(it.there, it.came), (it.came, it.there)].contains(&(last.there, last.came))
-    };
-    let meeting = meetings()
-        .filter(|it| is_same(it) && it.is_conflict == last.is_conflict)
-        .last();
-    let Meeting {
-        at_us,
-        key,
-        there,
-        came,
-        kept,
-        is_conflict,
-        ..
-    } = meeting.filter(|it| it.node == node.id)?;
-    let [first, second] = if kept == Kept::Came {
-        [came, there]
-    } else {
-        [there, came]
-    };
-    let stamps = [there, came].map(|write| match version(moment, write) {
-        Some(Version::Stamp { at_us, .. }) => Some(at_us),
-        _ => None,
-    });
-    let is_close = stamps[0] != stamps[1] && stamps[0].map(reading) == stamps[1].map(reading);
-    let row = |write, fate| {
-        let mut row = vec![Piece::of(moment, write, fate)];
-        row.extend(version(moment, write).map_or(Vec::new(), |it| {
-            grounds(moment, it, write == came, is_close)
-        }));
+    let collision = Collision::latest(moment).filter(|collision| collision.node == node.id)?;
+    let note = describe(moment, node, &collision);
+    Some(note.since_us(collision.at_us).verdict())
+}
+
+fn describe(moment: &Moment<'_>, node: &NodeView, collision: &Collision) -> Note {
+    let [first, second] = collision.winner_first();
+    let (one, other) = (moment.write_number(first), moment.write_number(second));
+    let values = Moment::values_with_siblings(&node.held, &node.siblings, collision.key);
+    let siblings: Vec<WriteId> = values.filter_map(|held| held.write).collect();
+    let value = |write, state| vec![Element::value(moment, write, state)];
+    let row = |write, state| {
+        let mut row = value(write, state);
+        row.extend(criterion(moment, collision, write));
         row
     };
-    let siblings =
-        Moment::values_with_siblings(&node.held, &node.siblings, key).filter_map(|held| held.write);
-    let siblings: Vec<WriteId> = siblings.collect();
-    let (one, other) = (moment.write_number(first), moment.write_number(second));
-    let (tone, wordings, rows, said) = match kept {
+    match collision.kept {
         Kept::There | Kept::Came => {
-            let [won, lost] = [first, second].map(|write| version(moment, write));
-            let hashes = [won, lost].map(|it| it.and_then(Version::revision_hash));
-            let is_tie = won.and_then(Version::edits) == lost.and_then(Version::edits);
-            let wordings = match won {
-                Some(won) if won.wins_by_arrival() => [
-                    tr!("conflict: the last to arrive wins"),
-                    tr!("last to arrive"),
-                ],
-                _ if hashes[0] > Some(0) && hashes[1] == Some(0) => [
-                    tr!("conflict: an edit beats a deletion"),
-                    tr!("the edit wins"),
-                ],
-                Some(Version::Revision { .. }) if is_tie && hashes[0] > hashes[1] => {
-                    [tr!("a tie: the higher hash wins"), tr!("the hash decides")]
-                }
-                Some(Version::Revision { .. }) if is_tie => {
-                    [tr!("a tie: the later region wins"), tr!("a tie")]
-                }
-                Some(Version::Revision { .. }) => {
-                    [tr!("conflict: more edits win"), tr!("more edits win")]
-                }
-                Some(Version::Stamp { .. }) if is_conflict && stamps[0] == stamps[1] => {
-                    [tr!("the same time: a fixed rule picks one"), tr!("a tie")]
-                }
-                _ if is_conflict => [
-                    tr!("conflict: the later timestamp wins"),
-                    tr!("the later one wins"),
-                ],
-                _ if second > first => [
-                    tr!("the newer write has the older time"),
-                    tr!("the later clock wins"),
-                ],
-                _ => [tr!("the older write is ignored"), tr!("older: ignored")],
-            };
-            let tone = if is_conflict || second > first {
-                Tone::Bad
-            } else {
-                Tone::Muted
-            };
-            let rows = vec![row(first, Fate::Kept), row(second, Fate::Lost)];
-            (
-                tone,
-                wordings,
-                rows,
-                tr!("it has kept {one} and dropped {other}"),
-            )
+            // Writes are numbered in the order in which they begin. Dropping an older one does no harm.
+            let is_harmful = collision.is_concurrent || second > first;
+            let tone = if is_harmful { Tone::Bad } else { Tone::Muted };
+            Note::new("conflict", tone, &winning_rule(moment, collision))
+                .rows(vec![
+                    row(first, ValueState::Present),
+                    row(second, ValueState::Lost),
+                ])
+                .aria(tr!("it has kept {one} and dropped {other}"))
         }
         Kept::Refused => {
-            let rows = [(first, Fate::Kept), (second, Fate::Lost)]
-                .map(|(write, fate)| vec![Piece::of(moment, write, fate)]);
-            let wordings = [
-                tr!("conflict: the second is refused"),
-                tr!(context: "a request", "refused"),
-            ];
-            (
-                Tone::Warn,
-                wordings,
-                rows.into(),
-                tr!("it has kept {one} and refused {other}"),
-            )
+            let long = tr!("conflict: the second is refused");
+            let short = tr!(context: "a request", "refused");
+            Note::new("conflict", Tone::Warn, &[long, short])
+                .rows(vec![
+                    value(first, ValueState::Present),
+                    value(second, ValueState::Lost),
+                ])
+                .aria(tr!("it has kept {one} and refused {other}"))
         }
         Kept::Both if siblings.len() >= PILE_MIN => {
             let count = siblings.len();
-            let size = trn!(count, "{count} sibling", "{count} siblings");
-            let rows = pile(moment, &siblings);
+            let counted = trn!(count, "{count} sibling", "{count} siblings");
+            let last = siblings.iter().rev().take(PILE_MIN);
+            let rows = last.map(|write| value(*write, ValueState::Present));
+            let total = vec![Element::Text(tr!("{count} in all"))];
             let wordings = [tr!("siblings pile up"), tr!("siblings")];
-            (
-                Tone::Bad,
-                wordings,
-                rows,
-                tr!("it keeps {siblings}", siblings = size),
-            )
+            Note::new("conflict", Tone::Bad, &wordings)
+                .rows(rows.chain([total]).collect())
+                .aria(tr!("it keeps {siblings}", siblings = counted))
         }
         Kept::Both => {
-            let rows = vec![row(first, Fate::Kept), row(second, Fate::Kept)];
             let wordings = [tr!("conflict: both stay, as siblings"), tr!("both stay")];
-            (
-                Tone::Warn,
-                wordings,
-                rows,
-                tr!("it keeps both {one} and {other}"),
-            )
+            Note::new("conflict", Tone::Warn, &wordings)
+                .rows(Vec::from(
+                    [first, second].map(|write| row(write, ValueState::Present)),
+                ))
+                .aria(tr!("it keeps both {one} and {other}"))
         }
         Kept::Merged => {
-            let rows = merged(moment, node, key, [first, second]);
-            (
-                Tone::Ok,
-                [
-                    tr!("conflict: both changes merge"),
-                    tr!(context: "two writes", "merged"),
-                ],
-                rows,
-                tr!("it has merged {one} and {other}"),
-            )
+            let long = tr!("conflict: both changes merge");
+            let short = tr!(context: "two writes", "merged");
+            Note::new("conflict", Tone::Ok, &[long, short])
+                .rows(merge_rows(moment, node, collision.key, [first, second]))
+                .aria(tr!("it has merged {one} and {other}"))
         }
+    }
+}
+
+/// The rule by which one write has won, in a long and a short wording.
+fn winning_rule(moment: &Moment<'_>, collision: &Collision) -> [&'static str; 2] {
+    let [winner, loser] = collision.winner_first();
+    let versions = [winner, loser].map(|write| version_of(moment, write));
+    let [winner_version, _] = versions;
+    let [winner_hash, loser_hash] = versions.map(|version| version?.revision_hash());
+    let [winner_edits, loser_edits] = versions.map(|version| version?.edits());
+    let [winner_us, loser_us] = versions.map(timestamp_us);
+    let is_edit = winner_hash.is_some_and(|hash| hash != DELETION_HASH);
+    match winner_version {
+        Some(version) if version.wins_by_arrival() => [
+            tr!("conflict: the last to arrive wins"),
+            tr!("last to arrive"),
+        ],
+        _ if is_edit && loser_hash == Some(DELETION_HASH) => [
+            tr!("conflict: an edit beats a deletion"),
+            tr!("the edit wins"),
+        ],
+        Some(Version::Revision { .. }) if winner_edits != loser_edits => {
+            [tr!("conflict: more edits win"), tr!("more edits win")]
+        }
+        Some(Version::Revision { .. }) if winner_hash > loser_hash => {
+            [tr!("a tie: the higher hash wins"), tr!("the hash decides")]
+        }
+        Some(Version::Revision { .. }) => [tr!("a tie: the later region wins"), tr!("a tie")],
+        Some(Version::Stamp { .. }) if collision.is_concurrent && winner_us == loser_us => {
+            [tr!("the same time: a fixed rule picks one"), tr!("a tie")]
+        }
+        _ if collision.is_concurrent => [
+            tr!("conflict: the later timestamp wins"),
+            tr!("the later one wins"),
+        ],
+        _ if loser > winner => [
+            tr!("the newer write has the older time"),
+            tr!("the later clock wins"),
+        ],
+        _ => [tr!("the older write is ignored"), tr!("older: ignored")],
+    }
+}
+
+/// What the rule compares for one write: its order of arrival, timestamp, number of edits or version vector.
+fn criterion(moment: &Moment<'_>, collision: &Collision, write: WriteId) -> Line {
+    let Some(version) = version_of(moment, write) else {
+        return Vec::new();
     };
-    Some(
-        Note {
-            rows,
-            ..Note::new("conflict", tone, &wordings)
+    match version {
+        _ if version.wins_by_arrival() => {
+            let order = if write == collision.incoming {
+                tr!(context: "a write", "came last")
+            } else {
+                tr!(context: "a write", "came first")
+            };
+            vec![Element::Text(order.to_owned())]
         }
-        .since_us(at_us)
-        .said(said)
-        .verdict(),
-    )
+        _ if version.revision_hash() == Some(DELETION_HASH) => {
+            let text = tr!(context: "a value", "deleted").to_owned();
+            vec![Element::Icon(Icon::Tombstone), Element::Text(text)]
+        }
+        Version::Stamp { at_us, .. } => {
+            // Within one millisecond, only the microseconds say which is later.
+            let writes = [collision.stored, collision.incoming];
+            let [a, b] = writes.map(|write| timestamp_us(version_of(moment, write)));
+            let look_equal = a != b && a.map(clock_text) == b.map(clock_text);
+            let time = match u64::try_from(at_us) {
+                Ok(us) if look_equal => format!("{} s", decimal(us, 1_000_000)),
+                _ => clock_text(at_us),
+            };
+            vec![Element::Icon(Icon::Clock), Element::Text(time)]
+        }
+        Version::Revision { .. } => {
+            let count = version.edits().unwrap_or(0);
+            let mut text = trn!(count, "{count} edit", "{count} edits");
+            if let Some(hash) = version.revision_hash() {
+                let more = tr!(", hash {number}", number = hash - 1);
+                text = tr!("{words}{more}", words = text);
+            }
+            vec![Element::Icon(Icon::Pencil), Element::Text(text)]
+        }
+        Version::Dotted { .. } | Version::Log(_) => {
+            Vec::from_iter(moment.version_vector_text(version).map(Element::Text))
+        }
+    }
 }
 
-/// A line for each of the last siblings, and how many there are in all.
-fn pile(moment: &Moment<'_>, siblings: &[WriteId]) -> Vec<Vec<Piece>> {
-    let last = siblings.iter().rev().take(PILE_MIN);
-    let lines = last.map(|write| vec![Piece::of(moment, *write, Fate::Kept)]);
-    let all = vec![Piece::Words(tr!("{count} in all", count = siblings.len()))];
-    lines.chain([all]).collect()
-}
-
-/// Both changes, and the value that they make. A long set has a line for each item.
-fn merged(
-    moment: &Moment<'_>,
-    node: &NodeView,
-    key: KeyId,
-    writes: [WriteId; 2],
-) -> Vec<Vec<Piece>> {
+/// Both changes, and the value that they make. A long set has a row for each item instead.
+fn merge_rows(moment: &Moment<'_>, node: &NodeView, key: KeyId, writes: [WriteId; 2]) -> Vec<Line> {
     let held = node.held[usize::from(key.0)];
-    let changes = writes.map(|write| {
-        Piece::Value(
-            moment.request_label(write),
-            Some(moment.hue(write)),
-            Fate::Kept,
-        )
-    });
+    let change_of = |id| moment.index.writes.get(id).map(|write| write.change);
     if moment.is_too_long_to_list(held.value)
         && let Value::Set(items) = held.value
     {
         let mut names: Vec<&str> = items.iter().map(|item| moment.item_name(item)).collect();
         names.sort_unstable();
-        let line = |name: &str| {
-            let mut brought = writes.into_iter().filter(|write| {
-                let change = moment.index.writes.get(*write).map(|facts| facts.change);
-                matches!(change, Some(Change::Insert(item)) if moment.item_name(item) == name)
-            });
-            vec![match brought.next() {
-                Some(write) => Piece::Value(name.to_owned(), Some(moment.hue(write)), Fate::Kept),
-                None => Piece::Words(name.to_owned()),
+        // An item that one of the two writes has inserted has that write's colour.
+        let row = |name: &str| {
+            let inserts = |write: &WriteId| matches!(change_of(*write), Some(Change::Insert(item)) if moment.item_name(item) == name);
+            vec![match writes.into_iter().find(inserts) {
+                Some(write) => Element::Value(
+                    name.to_owned(),
+                    Some(moment.hue(write)),
+                    ValueState::Present,
+                ),
+                None => Element::Text(name.to_owned()),
             }]
         };
-        return names.into_iter().take(ITEMS_MAX).map(line).collect();
+        return names.into_iter().take(ITEMS_MAX).map(row).collect();
     }
-    let hue = held.write.map(|write| moment.hue(write));
-    let result = Piece::Value(moment.value_label(key, held.value), hue, Fate::Kept);
     // A sum begins with what the counter is without the two changes.
-    let first = writes.iter().try_fold(held.value, |sum, write| {
-        match (sum, moment.index.writes.get(*write)?.change) {
-            (Value::Number(sum), Change::Add(by)) => sum.checked_sub(by).map(Value::Number),
-            _ => None,
-        }
-    });
-    let first = first.map(|value| Piece::Words(moment.value_label(key, value)));
+    let undo = |sum, write| match (sum, change_of(write)?) {
+        (Value::Number(sum), Change::Add(amount)) => sum.checked_sub(amount).map(Value::Number),
+        _ => None,
+    };
+    let base = writes.into_iter().try_fold(held.value, undo);
+    let base = base.map(|value| Element::Text(moment.value_label(key, value)));
+    let changes = writes.map(|write| Element::request(moment, write, ValueState::Present));
+    let hue = held.write.map(|write| moment.hue(write));
+    let result = Element::Value(
+        moment.value_label(key, held.value),
+        hue,
+        ValueState::Present,
+    );
     vec![
-        first.into_iter().chain(changes).collect(),
-        vec![Piece::Words("=".to_owned()), result],
+        base.into_iter().chain(changes).collect(),
+        vec![Element::Text("=".to_owned()), result],
     ]
 }
 
-fn version(moment: &Moment<'_>, of: WriteId) -> Option<Version> {
-    moment
-        .recent_records()
-        .find_map(|record| match record.kind {
-            Kind::Stored { write, version, .. } if write == of => Some(version),
-            _ => None,
-        })
+fn version_of(moment: &Moment<'_>, id: WriteId) -> Option<Version> {
+    let mut records = moment.recent_records();
+    records.find_map(|record| match record.kind {
+        Kind::Stored { write, version, .. } if write == id => Some(version),
+        _ => None,
+    })
 }
 
-/// What the rule looks at: the order of arrival, a timestamp, a count of edits or a version vector.
-fn grounds(moment: &Moment<'_>, version: Version, came_last: bool, is_close: bool) -> Vec<Piece> {
-    match version {
-        _ if version.wins_by_arrival() => {
-            let place = if came_last {
-                tr!(context: "a write", "came last")
-            } else {
-                tr!(context: "a write", "came first")
-            };
-            vec![Piece::Words(place.to_owned())]
-        }
-        _ if version.revision_hash() == Some(0) => {
-            vec![
-                Piece::Icon(Icon::Tombstone),
-                Piece::Words(tr!(context: "a value", "deleted").to_owned()),
-            ]
-        }
-        Version::Stamp { at_us, .. } => {
-            // Within one millisecond, only the microseconds say which is later.
-            let time = match u64::try_from(at_us) {
-                Ok(us) if is_close => format!("{} s", decimal(us, 1_000_000)),
-                _ => reading(at_us),
-            };
-            vec![Piece::Icon(Icon::Clock), Piece::Words(time)]
-        }
-        Version::Revision { .. } => {
-            let count = version.edits().unwrap_or(0);
-            let mut words = trn!(count, "{count} edit", "{count} edits");
-            if let Some(hash) = version.revision_hash() {
-                let more = tr!(", hash {number}", number = hash - 1);
-                words = tr!("{words}{more}");
-            }
-            vec![Piece::Icon(Icon::Pencil), Piece::Words(words)]
-        }
-        Version::Dotted { .. } | Version::Log(_) => {
-            Vec::from_iter(moment.version_vector_text(version).map(Piece::Words))
-        }
+fn timestamp_us(version: Option<Version>) -> Option<i64> {
+    match version? {
+        Version::Stamp { at_us, .. } => Some(at_us),
+        _ => None,
     }
 }

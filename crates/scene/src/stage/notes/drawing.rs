@@ -1,197 +1,210 @@
-//! The forms that a note can take, and how the one that has room is drawn.
+//! Draws one [`Note`]: lists the layouts that it can have, from full to minimal, and draws the one that finds the best space.
 
-use super::icons::{Icon, arc};
-use super::{Fate, Note, Piece};
+use super::icons::Icon;
+use super::note::{Element, Line, Note, ValueState};
 use crate::appearance::hue_class_or_grey;
 use crate::shapes::geometry::{Rect, path};
 use crate::shapes::label::{Face, TextAnchor, width};
 use crate::shapes::shape::Shape;
-use crate::stage::pen::{Pen, Style, classes, slack};
-use crate::stage::signs::{Signs, Wish};
+use crate::stage::pen::{Pen, Style, arc, classes, duration_slack};
+use crate::stage::signs::{SignLayer, Target};
 
-/// The shapes of a note, in its largest form that has a good place. None if there is no room. Unless it
-/// `is_written` out, it is brief.
-pub(super) fn place(
+/// Reserves space for a note, in full or in brief, and returns its shapes. They are empty if there is no space.
+pub(super) fn draw(
     note: &Note,
-    is_written: bool,
-    wish: &Wish<'_>,
-    signs: &mut Signs<'_>,
+    is_full: bool,
+    target: &Target<'_>,
+    signs: &mut SignLayer<'_>,
 ) -> Vec<Shape> {
-    let mut pen = Pen::new(signs.pen.sizes);
-    let m = pen.sizes;
-    let fonts = &[m.name, m.small][usize::from(m.scale < 1.0 || !is_written)..];
+    let sizes = signs.pen.sizes;
+    let fonts: &[f64] = if is_full && sizes.scale >= 1.0 {
+        &[sizes.name, sizes.small]
+    } else {
+        &[sizes.small]
+    };
     let mut cards = Vec::new();
-    for lines in forms(note, is_written) {
-        cards.extend(fonts.iter().map(|size| Card::of(lines.clone(), *size)));
+    for lines in layouts(note, is_full) {
+        cards.extend(
+            fonts
+                .iter()
+                .map(|font_size| Card::new(lines.clone(), *font_size)),
+        );
     }
-    let sizes: Vec<(f64, f64)> = cards.iter().map(|card| (card.w, card.h)).collect();
-    if let Some(spot) = signs.take(wish, &sizes) {
-        let (card, tone) = (&cards[spot.form], note.tone.class());
-        pen.tether(tone, &spot);
+    let variants: Vec<(f64, f64)> = cards.iter().map(|card| (card.w, card.h)).collect();
+    let mut pen = Pen::new(sizes);
+    if let Some(placement) = signs.place(target, &variants) {
+        let (card, tone) = (&cards[placement.variant], note.tone.class());
+        placement.draw_tether(&mut pen, tone);
         let class = format!("tag-body {tone} {}", note.subject);
-        let kind = [(is_written, "written"), (!is_written, "brief")];
-        pen.rect(&classes(&class, &kind), spot.at, 0.6 * card.size);
-        card.draw(&mut pen, spot.at, tone);
+        let class = classes(&class, &[(is_full, "written"), (!is_full, "brief")]);
+        pen.rect(&class, placement.rect, 0.6 * card.font_size);
+        card.draw(&mut pen, placement.rect, tone);
     }
     pen.shapes
 }
 
-/// The lines of a note, for each form that it can take, the fullest first.
-fn forms(note: &Note, is_written: bool) -> Vec<Vec<Vec<Piece>>> {
-    let mut forms = note.forms.clone();
-    let skipped = usize::from(!is_written && note.wordings.len() > 1);
-    let rows = if is_written { &note.rows[..] } else { &[] };
-    let is_wide = |piece: &Piece| matches!(piece, Piece::Value(..) | Piece::Bar(_));
-    for words in &note.wordings[skipped..] {
-        let words = Piece::Words(words.clone());
-        let head = [&note.pieces[..], std::slice::from_ref(&words)].concat();
-        forms.push([&[head][..], rows].concat());
-        if note.pieces.iter().any(is_wide) {
-            forms.push([&[note.pieces.clone(), vec![words]][..], rows].concat());
+/// The possible layouts of a note, the fullest first. Each is a list of lines.
+fn layouts(note: &Note, is_full: bool) -> Vec<Vec<Line>> {
+    let mut layouts = note.custom_layouts.clone();
+    // A brief note has no rows, and skips its longest wording if it has another.
+    let rows = if is_full { &note.rows[..] } else { &[] };
+    let skipped = usize::from(!is_full && note.wordings.len() > 1);
+    let is_wide = |element: &Element| matches!(element, Element::Value(..) | Element::Bar(_));
+    let has_wide_element = note.elements.iter().any(is_wide);
+    for wording in &note.wordings[skipped..] {
+        // The text follows the elements, or else is below them.
+        let text = Element::Text(wording.clone());
+        let first_line = [&note.elements[..], std::slice::from_ref(&text)].concat();
+        layouts.push([&[first_line][..], rows].concat());
+        if has_wide_element {
+            layouts.push([&[note.elements.clone(), vec![text]][..], rows].concat());
         }
     }
-    let values: Vec<Piece> = rows
-        .iter()
-        .flatten()
-        .filter(|it| is_wide(it))
+    let in_rows = rows.iter().flatten();
+    let values: Line = in_rows
+        .filter(|element| is_wide(element))
         .cloned()
         .collect();
-    // With less room, rows of values stand alone. With least, only their values do.
+    // The last resorts: only the rows and then only their values, or only the text, or only a bar.
     if !values.is_empty() {
-        forms.extend([rows.to_vec(), vec![rows.concat()], vec![values]]);
-    } else if is_written && !note.pieces.iter().any(is_wide) {
-        let words = note.wordings.iter().cloned().map(Piece::Words);
-        forms.extend(words.map(|words| vec![vec![words]]));
-    } else if matches!(note.pieces[..], [Piece::Bar(_)]) {
-        forms.push(vec![note.pieces.clone()]);
+        layouts.extend([rows.to_vec(), vec![rows.concat()], vec![values]]);
+    } else if is_full && !has_wide_element {
+        let texts = note.wordings.iter().cloned().map(Element::Text);
+        layouts.extend(texts.map(|text| vec![vec![text]]));
+    } else if matches!(note.elements[..], [Element::Bar(_)]) {
+        layouts.push(vec![note.elements.clone()]);
     }
-    forms
+    layouts
 }
 
-/// Lines of pieces in one size of type.
+/// A layout, measured in one font size.
 struct Card {
-    lines: Vec<Vec<Piece>>,
-    size: f64,
+    lines: Vec<Line>,
+    font_size: f64,
     w: f64,
     h: f64,
 }
 
 impl Card {
-    const LINE: f64 = 1.55;
-    const SPACE: f64 = 0.35;
+    const LINE_HEIGHT_EM: f64 = 1.55;
+    const SPACING_EM: f64 = 0.35;
 
-    fn of(lines: Vec<Vec<Piece>>, size: f64) -> Card {
-        let line_w = |line: &Vec<Piece>| {
-            let each = line
-                .iter()
-                .map(|piece| piece.width(size) + Card::SPACE * size);
-            each.sum::<f64>()
-        };
-        let runs = |piece: &Piece| {
+    fn new(lines: Vec<Line>, font_size: f64) -> Card {
+        // Beside a ring, a bar or a clock, a duration keeps counting. Spare width keeps the card from moving with each digit.
+        let counts = |element: &Element| {
             matches!(
-                piece,
-                Piece::Ring(_) | Piece::Bar(_) | Piece::Icon(Icon::Clock)
+                element,
+                Element::Ring(_) | Element::Bar(_) | Element::Icon(Icon::Clock)
             )
         };
-        let slack = |piece: &Piece| match piece {
-            Piece::Words(words) if lines.iter().flatten().any(runs) => slack(words, size),
+        let slack = |element: &Element| match element {
+            Element::Text(text) if lines.iter().flatten().any(counts) => {
+                duration_slack(text, font_size)
+            }
             _ => 0.0,
         };
-        let steady_w = |line: &Vec<Piece>| line_w(line) + line.iter().map(slack).sum::<f64>();
-        let w = (lines.iter().map(steady_w).fold(0.0, f64::max) + 0.45 * size).round();
-        let h = (lines.len() as f64 * Card::LINE + 0.15) * size;
-        Card { lines, size, w, h }
+        let advance = |element: &Element| element.width(font_size) + Card::SPACING_EM * font_size;
+        let line_w = |line: &Line| {
+            line.iter().map(advance).sum::<f64>() + line.iter().map(slack).sum::<f64>()
+        };
+        let w = (lines.iter().map(line_w).fold(0.0, f64::max) + 0.45 * font_size).round();
+        let h = (lines.len() as f64 * Card::LINE_HEIGHT_EM + 0.15) * font_size;
+        Card {
+            lines,
+            font_size,
+            w,
+            h,
+        }
     }
 
-    fn draw(&self, pen: &mut Pen<'_>, at: Rect, tone: &str) {
-        let (size, inside) = (self.size, at.inset(0.4 * self.size, 0.075 * self.size));
+    fn draw(&self, pen: &mut Pen<'_>, rect: Rect, tone: &str) {
+        let (font_size, inside) = (
+            self.font_size,
+            rect.inset(0.4 * self.font_size, 0.075 * self.font_size),
+        );
         for (row, line) in self.lines.iter().enumerate() {
-            let mut place = inside.cell(1, self.lines.len(), row);
-            for piece in line {
-                place.w = piece.width(size);
-                piece.draw(pen, place, size, tone);
-                place.x += place.w + Card::SPACE * size;
+            let mut cell = inside.cell(1, self.lines.len(), row);
+            for element in line {
+                cell.w = element.width(font_size);
+                element.draw(pen, cell, font_size, tone);
+                cell.x += cell.w + Card::SPACING_EM * font_size;
             }
         }
     }
 }
 
-impl Piece {
-    fn width(&self, size: f64) -> f64 {
+impl Element {
+    fn width(&self, font_size: f64) -> f64 {
         match self {
-            Piece::Icon(_) | Piece::Ring(_) => 1.15 * size,
-            Piece::Ballot(_) => 0.9 * size,
-            Piece::Bar(_) => 5.0 * size,
-            Piece::Words(words) => width(words, Face::Plain, size) + 0.1,
-            Piece::Value(text, ..) => width(text, Face::Title, size) + size,
+            Element::Icon(_) | Element::Ring(_) => 1.15 * font_size,
+            Element::Ballot(_) => 0.9 * font_size,
+            Element::Bar(_) => 5.0 * font_size,
+            Element::Text(text) => width(text, Face::Plain, font_size) + 0.1,
+            Element::Value(text, ..) => width(text, Face::Title, font_size) + font_size,
         }
     }
 
-    fn draw(&self, pen: &mut Pen<'_>, at: Rect, size: f64, tone: &str) {
-        let centre = at.centre();
+    fn draw(&self, pen: &mut Pen<'_>, rect: Rect, font_size: f64, tone: &str) {
+        let centre = rect.centre();
         match self {
-            Piece::Icon(icon) => {
+            Element::Icon(icon) => {
                 let tone = match icon {
                     Icon::Check => "t-ok",
                     Icon::Cross => "t-bad",
                     _ => tone,
                 };
-                pen.path(&format!("icon {tone}"), icon.path(centre, 1.05 * size));
+                pen.path(&format!("icon {tone}"), icon.path(centre, 1.05 * font_size));
             }
-            Piece::Words(words) => {
-                let style = Style(Face::Plain, size, &format!("tag {tone}"));
-                pen.text(style, at, TextAnchor::Start, words);
+            Element::Text(text) => {
+                let style = Style(Face::Plain, font_size, &format!("tag {tone}"));
+                pen.text(style, rect, TextAnchor::Start, text);
             }
-            Piece::Value(text, hue, fate) => {
-                let (hue, pill) = (hue_class_or_grey(*hue), at.inset(0.0, 0.12 * size));
-                let (body, ink) = match fate {
-                    Fate::Kept => ("pill", "on-hue"),
-                    Fate::Awaited => ("pill hollow", "in-hue"),
-                    Fate::Lost => ("pill hollow gone", "in-hue"),
+            Element::Value(text, hue, state) => {
+                let (hue, pill) = (hue_class_or_grey(*hue), rect.inset(0.0, 0.12 * font_size));
+                let (body, ink) = match state {
+                    ValueState::Present => ("pill", "on-hue"),
+                    ValueState::Pending => ("pill hollow", "in-hue"),
+                    ValueState::Lost => ("pill hollow gone", "in-hue"),
                 };
-                pen.rect(&format!("{body} {hue}"), pill, 0.4 * size);
-                let gone = if *fate == Fate::Lost { " gone" } else { "" };
-                let style = Style(Face::Title, size, &format!("noted {ink} {hue}{gone}"));
-                pen.text(style, at, TextAnchor::Middle, text);
-                if *fate == Fate::Lost {
-                    let numbers = [
-                        at.x,
-                        centre.y + 0.2 * size,
-                        at.right(),
-                        centre.y - 0.15 * size,
-                    ];
-                    pen.path("struck", path("M# #L# #", &numbers));
+                pen.rect(&format!("{body} {hue}"), pill, 0.4 * font_size);
+                let is_lost = *state == ValueState::Lost;
+                let gone = if is_lost { " gone" } else { "" };
+                let style = Style(Face::Title, font_size, &format!("noted {ink} {hue}{gone}"));
+                pen.text(style, rect, TextAnchor::Middle, text);
+                if is_lost {
+                    let (left_y, right_y) =
+                        (centre.y + 0.2 * font_size, centre.y - 0.15 * font_size);
+                    let ends = [rect.x, left_y, rect.right(), right_y];
+                    pen.path("struck", path("M# #L# #", &ends));
                 }
             }
-            Piece::Ring(left) => {
-                pen.circle("ring", centre, 0.45 * size);
-                if *left > 0.0 {
-                    pen.path(
-                        &format!("ring left {tone}"),
-                        arc(centre, 0.45 * size, *left),
-                    );
+            Element::Ring(remaining) => {
+                let radius = 0.45 * font_size;
+                pen.circle("ring", centre, radius);
+                if *remaining > 0.0 {
+                    let class = format!("ring left {tone}");
+                    pen.path(&class, arc(centre, radius, *remaining));
                 }
             }
-            Piece::Bar(amount) => {
-                // The limit is in the middle, so that too much can be seen.
-                let bar = at.inset(0.0, 0.5 * size);
-                pen.rect("amount", bar, 0.2 * size);
+            Element::Bar(amount) => {
+                // The limit is in the middle, so that an excess can be seen.
+                let bar = rect.inset(0.0, 0.5 * font_size);
+                pen.rect("amount", bar, 0.2 * font_size);
                 let w = bar.w * (0.5 * amount).min(1.0);
-                pen.rect(
-                    &format!("amount used {tone}"),
-                    Rect { w, ..bar },
-                    0.2 * size,
-                );
-                pen.path(
-                    "icon t-ink",
-                    path("M# #v#", &[centre.x, at.y + 0.25 * size, at.h - 0.5 * size]),
-                );
+                let class = format!("amount used {tone}");
+                pen.rect(&class, Rect { w, ..bar }, 0.2 * font_size);
+                let limit = [
+                    centre.x,
+                    rect.y + 0.25 * font_size,
+                    rect.h - 0.5 * font_size,
+                ];
+                pen.path("icon t-ink", path("M# #v#", &limit));
             }
-            Piece::Ballot(is_filled) => {
-                let class = if *is_filled { "ballot cast" } else { "ballot" };
-                pen.rect(class, Rect::around(centre, at.w, at.w), 0.2 * size);
-                if *is_filled {
-                    pen.path("icon t-leader", Icon::Check.path(centre, 0.7 * size));
+            Element::Ballot(is_cast) => {
+                let class = if *is_cast { "ballot cast" } else { "ballot" };
+                pen.rect(class, Rect::around(centre, rect.w, rect.w), 0.2 * font_size);
+                if *is_cast {
+                    pen.path("icon t-leader", Icon::Check.path(centre, 0.7 * font_size));
                 }
             }
         }

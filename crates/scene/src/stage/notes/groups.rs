@@ -1,60 +1,55 @@
-//! A node's part in a group: who leads and why, the in-sync set, partitions, the hub of a star, and a key's home.
+//! Notes on a node's role in its replication group: elections and promotions, partitions, the hub of a star, and a key's
+//! home region. This file also outlines the in-sync set.
+//!
+//! A note's `wordings` are alternative texts, the longest first.
 
 use narration::quantity::listed;
 use narration::role_names::stage_name;
-use replication::primitives::ids::{KeyId, PartitionId, Place};
+use replication::primitives::ids::{KeyId, NodeId, PartitionId, Place};
 use replication::run::{NodeView, Role};
 use replication::scenario::{Ack, Promotion, Topology, WritePolicy};
-use replication::trace::{DetailKind, Kind, MessageKind};
+use replication::trace::{DetailKind, Kind, MessageKind, Record};
 use run_index::{FailoverOutcome, FailoverPhase, Moment};
 use text::{tr, trn};
 
 use super::icons::Icon;
-use super::{Note, Piece};
+use super::note::{Element, Note};
 use crate::shapes::geometry::{Point, Rect};
 use crate::shapes::shape::Shape;
 use crate::shapes::tone::Tone;
-use crate::stage::Context;
+use crate::stage::context::Context;
 use crate::stage::pen::Pen;
 use crate::stage::picture::Actor;
-use crate::stage::signs::{Price, Signs, Urgency, Wish};
+use crate::stage::signs::{Obstacle, Priority, SignLayer, Target};
 
-/// The most partitions that are listed.
+/// The limit on listed partitions.
 const PARTITIONS_MAX: usize = 4;
 
-/// The notes on a node's part in replication, the most urgent first.
+/// The notes on a node's role, the most urgent first.
 pub(super) fn notes(moment: &Moment<'_>, node: &NodeView) -> Vec<Note> {
-    let mut all = Vec::from_iter(hub(moment, node));
+    let mut notes = Vec::from_iter(star_hub(moment, node));
     if !node.up {
-        return all;
+        return notes;
     }
-    all.extend(refusal(moment, node));
+    notes.extend(refused_vote(moment, node.id));
     if moment.is_deposed(node) {
-        all.push(Note::new("deposed", Tone::Warn, &[tr!("old leader")]).object());
+        notes.push(Note::new("deposed", Tone::Warn, &[tr!("old leader")]).indicator());
     } else if node.role == Role::Candidate {
-        all.push(votes(moment, node).object());
+        notes.push(candidacy(moment, node.id).indicator());
     } else if moment.is_leader(node.id) {
-        all.extend(promoted(moment, node));
-        all.extend(partitions(moment, node));
-        all.extend(home(moment, node));
+        notes.extend(promotion(moment, node));
+        notes.extend(partitions(moment, node));
+        notes.extend(home_region(moment, node));
         if moment.is_multi_leader() && node.logs.iter().any(|log| log.role == Role::Leader) {
-            all.push(
-                Note::new(
-                    "order",
-                    Tone::Muted,
-                    &[
-                        tr!("sets the order"),
-                        tr!(context: "the sequence of writes", "order"),
-                    ],
-                )
-                .read_out(),
-            );
+            let short = tr!(context: "the sequence of writes", "order");
+            let note = Note::new("order", Tone::Muted, &[tr!("sets the order"), short]);
+            notes.push(note.aria_from_wording());
         }
     }
-    all
+    notes
 }
 
-/// The ballots of a candidate or of the new leader, in the step of a failover that is about them.
+/// The ballots of a candidate or of the new leader, during the step of a failover that is about them.
 pub(super) fn in_failover(context: &Context<'_>, node: &NodeView) -> Option<Note> {
     let (moment, step) = (context.moment, context.failover.as_ref()?);
     let note = match (step.phase, step.outcome) {
@@ -62,216 +57,194 @@ pub(super) fn in_failover(context: &Context<'_>, node: &NodeView) -> Option<Note
         (FailoverPhase::Election, FailoverOutcome::NoLeader { voters })
             if node.id == step.initiator && moment.structure.promotion == Promotion::Majority =>
         {
+            let needed = moment.structure.majority();
+            if voters >= needed {
+                return None;
+            }
             let note = Note::new("votes", Tone::Leader, &[tr!("asks for votes")]);
-            let ballots =
-                (0..moment.structure.majority()).map(|place| Piece::Ballot(place < voters));
-            (voters < moment.structure.majority()).then(|| ballots.fold(note, Note::with))?
+            with_ballots(note, voters, needed)
         }
-        (FailoverPhase::Election, _) if node.role == Role::Candidate => votes(moment, node),
-        (FailoverPhase::Redirect, _) if moment.is_leader(node.id) => promoted(moment, node)?,
+        (FailoverPhase::Election, _) if node.role == Role::Candidate => candidacy(moment, node.id),
+        (FailoverPhase::Redirect, _) if moment.is_leader(node.id) => promotion(moment, node)?,
         _ => return None,
     };
-    Some(note.object().since_us(step.span_us.start))
+    Some(note.indicator().since_us(step.span_us.start))
 }
 
-/// A place for each vote that a candidate needs. It has its own from the start.
-fn votes(moment: &Moment<'_>, node: &NodeView) -> Note {
-    let began = |kind: &Kind| matches!(kind, Kind::Suspected { node: of, .. } if *of == node.id);
-    let since = moment
+/// Adds a box for each of the `needed` votes, and ticks as many as there are `votes`.
+fn with_ballots(note: Note, votes: usize, needed: usize) -> Note {
+    note.with_all((0..needed).map(|index| Element::Ballot(index < votes)))
+}
+
+/// The votes that a candidate has so far, including its own.
+fn candidacy(moment: &Moment<'_>, candidate: NodeId) -> Note {
+    let is_start =
+        |record: &&Record| matches!(record.kind, Kind::Suspected { node, .. } if node == candidate);
+    let received = moment
         .recent_records()
-        .take_while(|record| !began(&record.kind));
-    let votes = since.filter_map(|record| moment.delivered(record));
-    let votes =
-        votes.filter(|(_, it)| it.kind == MessageKind::Vote && it.to == Place::Node(node.id));
-    let have = 1 + votes.count();
-    let places =
-        (0..=usize::from(moment.structure.nodes / 2)).map(|place| Piece::Ballot(place < have));
-    places.fold(
-        Note::new(
-            "votes",
-            Tone::Leader,
-            &[
-                tr!("asks for votes"),
-                tr!(context: "a replica in an election", "candidate"),
-            ],
-        )
-        .since(moment.recent_records().find(|record| began(&record.kind))),
-        Note::with,
-    )
+        .take_while(|record| !is_start(record))
+        .filter_map(|record| moment.delivered(record))
+        .filter(|(_, message)| {
+            message.kind == MessageKind::Vote && message.to == Place::Node(candidate)
+        });
+    let short = tr!(context: "a replica in an election", "candidate");
+    let note = Note::new("votes", Tone::Leader, &[tr!("asks for votes"), short])
+        .since(moment.recent_records().find(is_start));
+    with_ballots(note, 1 + received.count(), moment.structure.majority())
 }
 
-/// A replica that has refused a vote, until somebody leads or another election begins.
-fn refusal(moment: &Moment<'_>, node: &NodeView) -> Option<Note> {
+/// A replica that has refused a vote, until somebody leads, another election begins or a cut heals.
+fn refused_vote(moment: &Moment<'_>, voter: NodeId) -> Option<Note> {
     let mut details = moment.details_until(moment.now_us).iter().rev();
-    let (at, candidate) = details.find_map(|detail| match detail.kind {
+    let (refused_at, candidate) = details.find_map(|detail| match detail.kind {
         DetailKind::VoteRefused {
-            node: of,
-            candidate,
-            ..
-        } if of == node.id => Some((detail.at, candidate)),
+            node, candidate, ..
+        } if node == voter => Some((detail.at, candidate)),
         _ => None,
     })?;
-    let is_over = moment.last_state_change(|kind| {
+    let last_change = moment.last_state_change(|kind| {
         matches!(
             kind,
             Kind::Promoted { .. } | Kind::Suspected { .. } | Kind::Healed { .. }
         )
     });
+    if last_change.is_some_and(|record| record.at >= refused_at) {
+        return None;
+    }
     let name = stage_name(moment, candidate);
-    let wordings = [
-        &*tr!("no vote: {name}’s log is older"),
-        tr!("gives no vote"),
-        tr!("no vote"),
-    ];
+    let long = tr!("no vote: {name}’s log is older");
+    let wordings = [&*long, tr!("gives no vote"), tr!("no vote")];
     let note = Note::new("votes", Tone::Warn, &wordings)
         .icon(Icon::NoEntry)
-        .since_us(at.0);
-    let note = note.said(tr!("it gives {name} no vote, because its own log is newer"));
-    is_over.is_none_or(|record| record.at < at).then_some(note)
+        .since_us(refused_at.0);
+    Some(note.aria(tr!("it gives {name} no vote, because its own log is newer")))
 }
 
-/// Whether a leader was its own predecessor, with a restart in between.
-fn has_led_before(moment: &Moment<'_>, node: &NodeView) -> bool {
-    let mut steps = moment
-        .state_changes()
-        .rev()
-        .filter_map(|record| match record.kind {
-            Kind::Promoted {
-                node,
-                partition: PartitionId(0),
-                ..
-            } => Some((node, true)),
-            Kind::Restarted { node: it } if it == node.id => Some((it, false)),
-            _ => None,
-        });
-    [true, false, true]
-        .into_iter()
-        .all(|leads| steps.next() == Some((node.id, leads)))
-}
-
-/// How a follower has become the leader. This stays until it has said "done" for the first time.
-fn promoted(moment: &Moment<'_>, node: &NodeView) -> Option<Note> {
-    let epoch = moment.log_of(node, PartitionId(0))?.epoch;
-    let has_served = moment
-        .index
-        .acks
-        .newest_of_any_key(moment.happened)
-        .is_some_and(|acked| acked.by == node.id);
-    let is_ordered = moment
-        .last_state_change(|kind| matches!(kind, Kind::Ordered { .. }))
-        .is_some();
-    if moment.structure.managers > 0 && !is_ordered && has_led_before(moment, node) {
-        let is_new = |kind: &Kind| matches!(kind, Kind::Restarted { node: it } if *it == node.id);
-        let note = Note::new(
-            "restart",
-            Tone::Leader,
-            &[tr!("restarted, still leads"), tr!("still leads")],
-        );
-        let note = note
-            .icon(Icon::Again)
-            .said(tr!("it has restarted, and still leads"));
-        return moment
-            .since_last_write()
-            .find(|record| is_new(&record.kind))
-            .map(|record| note.since(record));
+/// Whether the last two promotions were both of `leader`, with one restart of it in between.
+fn has_succeeded_itself(moment: &Moment<'_>, leader: NodeId) -> bool {
+    #[derive(PartialEq)]
+    enum Event {
+        Promoted(NodeId),
+        Restarted,
     }
-    if epoch < 2 || has_served || is_ordered || moment.is_multi_leader() {
+    let event = |record: &Record| match record.kind {
+        Kind::Promoted {
+            node, partition, ..
+        } if partition == PartitionId(0) => Some(Event::Promoted(node)),
+        Kind::Restarted { node } if node == leader => Some(Event::Restarted),
+        _ => None,
+    };
+    let mut events = moment.state_changes().rev().filter_map(event);
+    events.next() == Some(Event::Promoted(leader))
+        && events.next() == Some(Event::Restarted)
+        && events.next() == Some(Event::Promoted(leader))
+}
+
+/// How a node has become the leader. The note stays until it has acknowledged its first write.
+fn promotion(moment: &Moment<'_>, leader: &NodeView) -> Option<Note> {
+    let epoch = moment.log_of(leader, PartitionId(0))?.epoch;
+    let promotion_order = moment.last_state_change(|kind| matches!(kind, Kind::Ordered { .. }));
+    if promotion_order.is_some() {
+        return None;
+    }
+    if moment.structure.managers > 0 && has_succeeded_itself(moment, leader.id) {
+        let is_restart = |record: &&Record| record.kind == Kind::Restarted { node: leader.id };
+        let restart = moment.since_last_write().find(is_restart)?;
+        let wordings = [tr!("restarted, still leads"), tr!("still leads")];
+        let note = Note::new("restart", Tone::Leader, &wordings)
+            .icon(Icon::Again)
+            .since(restart);
+        return Some(note.aria(tr!("it has restarted, and still leads")));
+    }
+    let last_acked = moment.index.acks.newest_of_any_key(moment.happened);
+    let has_served = last_acked.is_some_and(|acked| acked.by == leader.id);
+    if epoch < 2 || has_served || moment.is_multi_leader() {
         return None;
     }
     let note = match moment.structure.promotion {
-        Promotion::Reachable => Note::new(
-            "votes",
-            Tone::Leader,
-            &[
-                tr!("chosen by the manager"),
-                tr!(context: "a new leader", "chosen"),
-            ],
-        ),
+        Promotion::Reachable => {
+            let long = tr!("chosen by the manager");
+            let short = tr!(context: "a new leader", "chosen");
+            Note::new("votes", Tone::Leader, &[long, short])
+        }
         Promotion::Majority => {
-            let votes = (0..=moment.structure.nodes / 2).map(|_| Piece::Ballot(true));
-            votes.fold(
-                Note::new(
-                    "votes",
-                    Tone::Leader,
-                    &[tr!(context: "a new leader", "elected")],
-                ),
-                Note::with,
-            )
+            let (text, votes) = (
+                tr!(context: "a new leader", "elected"),
+                moment.structure.majority(),
+            );
+            with_ballots(Note::new("votes", Tone::Leader, &[text]), votes, votes)
         }
     };
-    Some(
-        note.read_out()
-            .since(moment.last_state_change(|kind| matches!(kind, Kind::Promoted { .. }))),
-    )
+    let promoted = moment.last_state_change(|kind| matches!(kind, Kind::Promoted { .. }));
+    Some(note.aria_from_wording().since(promoted))
 }
 
-/// Which keys share a log. Each log is copied by itself.
+/// Which keys share a log. Each log is replicated by itself. The note is drawn at the leader of the first partition.
 fn partitions(moment: &Moment<'_>, node: &NodeView) -> Option<Note> {
     if moment.structure.partitions < 2 || moment.leader(PartitionId(0))?.0 != node.id {
         return None;
     }
     let row = |partition: PartitionId| {
-        let keys = (0..)
-            .zip(&moment.structure.partition_by_key)
-            .filter(|(_, its)| **its == partition);
-        let names: Vec<&str> = keys.map(|(key, _)| moment.names.key(KeyId(key))).collect();
-        (!names.is_empty()).then(|| vec![Piece::Icon(Icon::Log), Piece::Words(listed(&names))])
+        let names = key_names(moment, &moment.structure.partition_by_key, partition);
+        (!names.is_empty()).then(|| vec![Element::Icon(Icon::Log), Element::Text(listed(&names))])
     };
-    let mut rows: Vec<Vec<Piece>> = moment.partitions().filter_map(row).collect();
-    let wordings = match rows.len() {
-        1 => [
+    let mut rows: Vec<_> = moment.partitions().filter_map(row).collect();
+    let (long, short) = match rows.len() {
+        1 => (
             tr!("one partition, one order").to_owned(),
             tr!("1 partition").to_owned(),
-        ],
-        many => [
+        ),
+        many => (
             trn!(
                 many,
                 "{many} partition, copied apart",
                 "{many} partitions, copied apart"
             ),
             trn!(many, "{many} partition", "{many} partitions"),
-        ],
+        ),
     };
     rows.truncate(PARTITIONS_MAX);
-    Some(Note {
-        rows,
-        ..Note::new("partitions", Tone::Muted, &[&wordings[0], &wordings[1]])
-            .object()
-            .read_out()
-    })
+    let note = Note::new("partitions", Tone::Muted, &[&long, &short]).rows(rows);
+    Some(note.indicator().aria_from_wording())
 }
 
-fn hub(moment: &Moment<'_>, node: &NodeView) -> Option<Note> {
+fn star_hub(moment: &Moment<'_>, node: &NodeView) -> Option<Note> {
     let is_star = moment.is_multi_leader() && moment.structure.topology == Topology::Star;
     (is_star && node.id.0 == 0).then(|| {
-        Note::new(
-            "hub",
-            Tone::Leader,
-            &[tr!("hub of the star"), tr!(context: "of a star", "hub")],
-        )
-        .object()
-        .read_out()
+        let wordings = [tr!("hub of the star"), tr!(context: "of a star", "hub")];
+        Note::new("hub", Tone::Leader, &wordings)
+            .indicator()
+            .aria_from_wording()
     })
 }
 
-fn home(moment: &Moment<'_>, node: &NodeView) -> Option<Note> {
+/// The keys whose home is this leader's region.
+fn home_region(moment: &Moment<'_>, node: &NodeView) -> Option<Note> {
     let WritePolicy::Home { homes } = &moment.run.settings().writes else {
         return None;
     };
     let region = moment.structure.region_of(Place::Node(node.id));
-    let keys = (0..)
-        .zip(homes)
-        .filter(|(_, home)| moment.is_multi_leader() && **home == region);
-    let names: Vec<&str> = keys.map(|(key, _)| moment.names.key(KeyId(key))).collect();
+    let names = key_names(moment, homes, region);
+    if names.is_empty() || !moment.is_multi_leader() {
+        return None;
+    }
     let long = tr!("home of {keys}", keys = listed(&names));
-    let note = Note::new(
-        "home",
-        Tone::Leader,
-        &[&long, tr!(context: "the region of a key", "home")],
-    )
-    .icon(Icon::Home)
-    .object();
-    (!names.is_empty()).then(|| note.said(tr!("it is the {home_of_keys}", home_of_keys = long)))
+    let short = tr!(context: "the region of a key", "home");
+    let aria = tr!("it is the {home_of_keys}", home_of_keys = long);
+    let note = Note::new("home", Tone::Leader, &[&long, short]).icon(Icon::Home);
+    Some(note.indicator().aria(aria))
+}
+
+/// The names of the keys that `group_by_key` assigns to `group`.
+fn key_names<'a, T: PartialEq>(
+    moment: &'a Moment<'_>,
+    group_by_key: &[T],
+    group: T,
+) -> Vec<&'a str> {
+    let keys = (0..)
+        .zip(group_by_key)
+        .filter(|(_, assigned)| **assigned == group);
+    keys.map(|(key, _)| moment.names.key(KeyId(key))).collect()
 }
 
 /// The members of the in-sync set as bits. `None` if there is no such set.
@@ -284,34 +257,33 @@ pub(super) fn in_sync_set(moment: &Moment<'_>) -> Option<u16> {
 pub(in crate::stage) fn outline_in_sync_set(
     moment: &Moment<'_>,
     nodes: &[Actor],
-    ground: &mut Pen<'_>,
-    signs: &mut Signs<'_>,
+    background: &mut Pen<'_>,
+    signs: &mut SignLayer<'_>,
 ) {
-    let (members, m) = (in_sync_set(moment).unwrap_or(0), ground.sizes);
+    let (members, gap) = (in_sync_set(moment).unwrap_or(0), background.sizes.gap);
     let mut outlines = Vec::new();
-    for (_, node) in (0..)
-        .zip(nodes)
-        .filter(|(number, _)| members & (1 << number) != 0)
-    {
-        let parts = node.shapes.iter().filter_map(Shape::bounds);
-        let outline = parts.fold(node.rect, Rect::joined).grown(0.8 * m.gap);
-        ground.rect("in-sync", outline, 1.6 * m.gap);
-        signs.avoid_outline(outline, Price::Line);
-        outlines.push(outline);
+    for (index, node) in nodes.iter().enumerate() {
+        if members & (1 << index) != 0 {
+            let parts = node.shapes.iter().filter_map(Shape::bounds);
+            let outline = parts.fold(node.rect, Rect::joined).grown(0.8 * gap);
+            background.rect("in-sync", outline, 1.6 * gap);
+            signs.avoid_outline(outline, Obstacle::Line);
+            outlines.push(outline);
+        }
     }
     let Some(first) = outlines.first() else {
         return;
     };
     let name = tr!(context: "term", "in-sync set");
-    let wish = Wish {
-        at: &outlines,
+    let target = Target {
+        anchors: &outlines,
         towards: Point::new(first.right(), first.y),
-        rivals: &[],
-        urgency: Urgency::High,
+        neighbours: &[],
+        priority: Priority::High,
     };
     let size = signs.pen.tag_size(name);
-    if let Some(spot) = signs.take(&wish, &[size]) {
-        signs.pen.tether("t-ok", &spot);
-        signs.pen.tag("t-ok", spot.at, name);
+    if let Some(placement) = signs.place(&target, &[size]) {
+        placement.draw_tether(&mut signs.pen, "t-ok");
+        signs.pen.tag("t-ok", placement.rect, name);
     }
 }

@@ -1,9 +1,11 @@
-//! What is wrong with a replica, or special about it. The stage in words says these too.
+//! Notes on a replica's health, such as a lost disk, a skewed clock or unsent writes. The text alternative lists these too.
+//!
+//! Each function returns one [`Note`] if it applies. A note's `wordings` are alternative texts, the longest first.
 
 use narration::Wording;
 use narration::phrases::places::{ahead, skew};
 use narration::quantity::listed;
-use replication::primitives::ids::{ClientId, NodeId};
+use replication::primitives::ids::NodeId;
 use replication::run::{NodeView, Role};
 use replication::scenario::{Ack, Stream};
 use replication::trace::Kind;
@@ -12,165 +14,111 @@ use text::{tr, trn};
 
 use super::groups::in_sync_set;
 use super::icons::Icon;
-use super::timers::{reading, ring};
-use super::{Fate, Note, Piece};
+use super::note::{Element, Note, NoteKind, ValueState};
+use super::timers::clock_text;
 use crate::shapes::tone::Tone;
-use crate::stage::replicas::spoken::keys_of;
+use crate::stage::replicas::spoken::replicated_keys;
 
 /// The notes on a replica's health, the most urgent first. Other code says whether it is down or paused.
-pub(crate) fn notes(moment: &Moment<'_>, node: &NodeView) -> Vec<Note> {
-    let mut notes = Vec::new();
-    let crashed = |kind: &Kind| matches!(kind, Kind::Crashed { node: of, .. } if *of == node.id);
-    let crash = moment.last_state_change(crashed).filter(|_| !node.up);
-    if let Some(Kind::Crashed {
-        disk_lost: true, ..
-    }) = crash.map(|record| record.kind)
-    {
-        let note = Note::new("crash", Tone::Bad, &[tr!("disk lost"), tr!("no disk")]);
-        notes.push(
-            note.icon(Icon::Disk)
-                .since(crash)
-                .said(tr!("its disk is lost")),
-        );
-    }
-    let applies_others_writes = node.role != Role::Leader || moment.is_multi_leader();
-    if node.up && applies_others_writes && moment.options().not_applying & node.id.bit() != 0 {
-        let wordings = [
-            tr!("stopped applying"),
-            tr!(context: "state of a replica", "stopped"),
-        ];
-        let changed = moment.last_state_change(|kind| matches!(kind, Kind::Changed { .. }));
-        notes.push(
-            Note::new("stream", Tone::Bad, &wordings)
-                .icon(Icon::Cross)
-                .since(changed)
-                .said(wordings[0]),
-        );
-    } else if node.up && node.logs.iter().any(|log| log.stopped) {
-        let note = Note::new(
-            "stream",
-            Tone::Bad,
-            &[
-                tr!("can’t apply the log"),
-                tr!("can’t apply"),
-                tr!(context: "state of a replica", "stopped"),
-            ],
-        );
-        notes.push(
-            note.icon(Icon::Cross)
-                .since(moment.last_state_change(|kind| matches!(kind, Kind::Stopped { .. })))
-                .said(tr!("it has stopped, since it can’t apply what it was sent")),
-        );
-    }
-    let lease = || {
-        moment.last_state_change(|kind| matches!(kind, Kind::LeaseLost { node: of, .. } | Kind::Promoted { node: of, .. } if *of == node.id))
-    };
-    match lease_over(moment, node) {
-        Some(true) => {
-            let note = Note::new(
-                "lease",
-                Tone::Bad,
-                &[tr!("lease over: answers nobody"), tr!("lease over")],
-            );
-            notes.push(
-                note.with(Piece::Ring(0.0))
-                    .object()
-                    .since(lease())
-                    .said(tr!("its lease is over, and it answers nobody")),
-            );
-        }
-        Some(false) if moment.run.settings().fencing.is_some() => {
-            let note = Note::new(
-                "lease",
-                Tone::Warn,
-                &[
-                    tr!("waits for old lease"),
-                    tr!(context: "state of a replica", "waits"),
-                ],
-            );
-            notes.push(
-                note.icon(Icon::Clock)
-                    .object()
-                    .since(lease())
-                    .said(tr!("it waits until older leases are over")),
-            );
-        }
-        _ => {}
-    }
-    if node.skew_us != 0 {
-        let (shows, by) = (
-            reading(moment.now_us as i64 + node.skew_us),
-            ahead(node.skew_us),
-        );
-        let off = skew(node.skew_us);
-        let wordings = [
-            &*tr!(
-                "{time}: clock {ahead_or_behind}",
-                time = shows,
-                ahead_or_behind = by
-            ),
-            &tr!("clock {offset}", offset = off),
-            &off,
-        ];
-        let note = Note::new("clock", Tone::Warn, &wordings).icon(Icon::Clock);
-        let set = moment.last_state_change(|kind| matches!(kind, Kind::Skewed { .. }));
-        notes.push(
-            note.object()
-                .since(set)
-                .said(tr!("its clock is {ahead_or_behind}", ahead_or_behind = by)),
-        );
-    }
-    notes.extend(unsent(moment, node.id));
-    notes.extend(hints(moment, node));
-    notes.extend(evicted(moment, node.id));
-    notes.extend(standby(moment, node.id));
-    notes.extend(in_sync(moment, node));
-    if is_upgraded(moment, node.id) {
-        let note = Note::new(
-            "stream",
-            Tone::Muted,
-            &[
-                tr!("other storage version"),
-                tr!("other version"),
-                tr!(context: "version 2", "v2"),
-            ],
-        );
-        notes.push(
-            note.icon(Icon::Disk)
-                .said(tr!("it has another storage version")),
-        );
-    }
-    let trimmed = node.logs.iter().map(|log| log.trimmed).max().unwrap_or(0);
-    if trimmed > 0 {
-        let wordings = [
-            &*tr!("log deleted up to entry {trimmed}"),
-            &trn!(context: "entries of a log", trimmed, "{trimmed} trimmed", "{trimmed} trimmed"),
-        ];
-        let note = Note::new("trimmed", Tone::Muted, &wordings).icon(Icon::Log);
-        notes.push(note.said(tr!("its log begins after entry {trimmed}")));
-    }
-    notes
+pub(in crate::stage) fn notes(moment: &Moment<'_>, node: &NodeView) -> Vec<Note> {
+    let notes = [
+        lost_disk(moment, node),
+        stopped_applying(moment, node),
+        no_lease(moment, node),
+        clock_skew(moment, node),
+        unsent_writes(moment, node.id),
+        hints(moment, node),
+        evicted(moment, node.id),
+        standby(moment, node.id),
+        in_sync(moment, node),
+        other_storage_version(moment, node.id),
+        trimmed_log(node),
+    ];
+    notes.into_iter().flatten().collect()
 }
 
-/// The writes that a replica still has to send. If it crashes now, they are lost.
-fn unsent(moment: &Moment<'_>, node: NodeId) -> Option<Note> {
-    let unsent = moment.run.unsent().into_iter();
-    // Writes for a replica that is down can't be sent anyway.
-    let is_up = |to: NodeId| {
-        moment
-            .replicas()
-            .any(|replica| replica.id == to && replica.up)
+fn lost_disk(moment: &Moment<'_>, replica: &NodeView) -> Option<Note> {
+    let is_crash = |kind: &Kind| matches!(kind, Kind::Crashed { node, .. } if *node == replica.id);
+    let crash = moment.last_state_change(is_crash)?;
+    if replica.up || !matches!(crash.kind, Kind::Crashed { disk_lost, .. } if disk_lost) {
+        return None;
+    }
+    let note = Note::new("crash", Tone::Bad, &[tr!("disk lost"), tr!("no disk")]).icon(Icon::Disk);
+    Some(note.since(crash).aria(tr!("its disk is lost")))
+}
+
+/// A running replica that applies no writes, because a setting says so or because it can't apply its log.
+fn stopped_applying(moment: &Moment<'_>, node: &NodeView) -> Option<Note> {
+    let receives_writes = node.role != Role::Leader || moment.is_multi_leader();
+    let is_switched_off = receives_writes && moment.options().not_applying & node.id.bit() != 0;
+    if !node.up || !(is_switched_off || node.logs.iter().any(|log| log.stopped)) {
+        return None;
+    }
+    let stopped = tr!(context: "state of a replica", "stopped");
+    let note = if is_switched_off {
+        Note::new("stream", Tone::Bad, &[tr!("stopped applying"), stopped])
+            .since(moment.last_state_change(|kind| matches!(kind, Kind::Changed { .. })))
+            .aria_from_wording()
+    } else {
+        let wordings = [tr!("can’t apply the log"), tr!("can’t apply"), stopped];
+        Note::new("stream", Tone::Bad, &wordings)
+            .since(moment.last_state_change(|kind| matches!(kind, Kind::Stopped { .. })))
+            .aria(tr!("it has stopped, since it can’t apply what it was sent"))
     };
-    let waiting = unsent.filter(|unsent| unsent.from == node && is_up(unsent.to));
-    let waiting: Vec<_> = waiting.collect();
-    let writes = waiting.iter().map(|unsent| unsent.writes).max()?;
-    let most = waiting.iter().filter(|unsent| unsent.writes == writes);
-    let to: Vec<&str> = most.map(|unsent| moment.names.node(unsent.to)).collect();
-    let said = trn!(
+    Some(note.icon(Icon::Cross))
+}
+
+/// A leader that does not serve, because its lease is over or because older leases are not.
+fn no_lease(moment: &Moment<'_>, leader: &NodeView) -> Option<Note> {
+    let note = if lease_over(moment, leader)? {
+        let wordings = [tr!("lease over: answers nobody"), tr!("lease over")];
+        Note::new("lease", Tone::Bad, &wordings)
+            .with(Element::Ring(0.0))
+            .aria(tr!("its lease is over, and it answers nobody"))
+    } else if moment.run.settings().fencing.is_some() {
+        let waits = tr!(context: "state of a replica", "waits");
+        Note::new("lease", Tone::Warn, &[tr!("waits for old lease"), waits])
+            .icon(Icon::Clock)
+            .aria(tr!("it waits until older leases are over"))
+    } else {
+        return None;
+    };
+    let change = moment.last_state_change(|kind| match kind {
+        Kind::LeaseLost { node, .. } | Kind::Promoted { node, .. } => *node == leader.id,
+        _ => false,
+    });
+    Some(note.indicator().since(change))
+}
+
+fn clock_skew(moment: &Moment<'_>, node: &NodeView) -> Option<Note> {
+    if node.skew_us == 0 {
+        return None;
+    }
+    let time = clock_text(moment.now_us as i64 + node.skew_us);
+    let (ahead_or_behind, offset) = (ahead(node.skew_us), skew(node.skew_us));
+    let long = tr!("{time}: clock {ahead_or_behind}");
+    let wordings = [&*long, &tr!("clock {offset}"), &offset];
+    let note = Note::new("clock", Tone::Warn, &wordings)
+        .icon(Icon::Clock)
+        .indicator()
+        .since(moment.last_state_change(|kind| matches!(kind, Kind::Skewed { .. })));
+    Some(note.aria(tr!("its clock is {ahead_or_behind}")))
+}
+
+/// The longest queue of writes that a replica still has to send. If it crashes now, they are lost.
+fn unsent_writes(moment: &Moment<'_>, sender: NodeId) -> Option<Note> {
+    // Writes for a replica that is down can't be sent anyway.
+    let is_up = |id: NodeId| moment.replicas().any(|node| node.id == id && node.up);
+    let mut queues = moment.run.unsent();
+    queues.retain(|queue| queue.from == sender && is_up(queue.to));
+    let writes = queues.iter().map(|queue| queue.writes).max()?;
+    let longest = queues.iter().filter(|queue| queue.writes == writes);
+    let receivers: Vec<&str> = longest.map(|queue| moment.names.node(queue.to)).collect();
+    let aria = trn!(
         writes,
         "{writes} write still to be sent to {replicas}",
         "{writes} writes still to be sent to {replicas}",
-        replicas = listed(&to)
+        replicas = listed(&receivers)
     );
     let long = trn!(
         writes,
@@ -178,37 +126,27 @@ fn unsent(moment: &Moment<'_>, node: NodeId) -> Option<Note> {
         "{writes} writes not sent"
     );
     let short = trn!(writes, "{writes} unsent", "{writes} unsent");
-    Some(
-        Note::new("unsent", Tone::Warn, &[&long, &short])
-            .passing()
-            .said(said),
-    )
+    let note = Note::new("unsent", Tone::Warn, &[&long, &short]);
+    Some(note.kind(NoteKind::Transient).aria(aria))
 }
 
-/// The hints that are parked at a node, with the time that is left until the first one expires.
+/// The hints that a node keeps for other replicas (hinted handoff), with the time until the first one expires.
 fn hints(moment: &Moment<'_>, node: &NodeView) -> Option<Note> {
     let first = node.hints.first()?;
-    let (mut homes, mut numbers): (Vec<&str>, Vec<String>) = Default::default();
+    let (mut homes, mut writes): (Vec<&str>, Vec<String>) = Default::default();
     for hint in &node.hints {
-        let (home, number) = (
+        let (home, write) = (
             moment.names.node(hint.home),
             moment.write_number(hint.write),
         );
         homes.extend((!homes.contains(&home)).then_some(home));
-        numbers.extend((!numbers.contains(&number)).then_some(number));
+        writes.extend((!writes.contains(&write)).then_some(write));
     }
-    let homes = listed(&homes);
-    let count = node.hints.len();
+    let (count, homes, writes) = (node.hints.len(), listed(&homes), listed(&writes));
     let long = trn!(count, "hint for {homes}", "{count} hints for {homes}");
-    let mut note = Note::new(
-        "hint",
-        Tone::Warn,
-        &[
-            &long,
-            &tr!(context: "a hint, for these replicas", "for {homes}"),
-        ],
-    );
-    let kept = Kind::HintKept {
+    let short = tr!(context: "a hint, for these replicas", "for {homes}");
+    let mut note = Note::new("hint", Tone::Warn, &[&long, &short]);
+    let first_kept = Kind::HintKept {
         node: node.id,
         home: first.home,
         key: first.key,
@@ -216,146 +154,127 @@ fn hints(moment: &Moment<'_>, node: &NodeView) -> Option<Note> {
     };
     let settings = moment.run.settings();
     if settings.sloppy
-        && let Some(kept) = moment.last_state_change(|kind| *kind == kept)
+        && let Some(kept) = moment.last_state_change(|kind| *kind == first_kept)
     {
-        note = note
-            .since(kept)
-            .with(ring(moment.elapsed_us(kept.at.0), settings.hint_expires_us));
+        let timer = Element::timer(moment.elapsed_us(kept.at.0), settings.hint_expires_us);
+        note = note.since(kept).with(timer);
     }
-    // A node without a copy of its own shows the hint in its cylinder.
-    if !keys_of(moment, node).is_empty() {
-        note = note.with(Piece::of(moment, first.write, Fate::Awaited));
+    // A node that replicates no key shows the hinted value in its cylinder instead.
+    if !replicated_keys(moment, node).is_empty() {
+        note = note.with(Element::value(moment, first.write, ValueState::Pending));
     }
-    Some(note.object().said(tr!(
-        "it keeps {writes} for {homes}",
-        writes = listed(&numbers)
-    )))
+    Some(note.indicator().aria(tr!("it keeps {writes} for {homes}")))
 }
 
+/// The clients that no longer read from a replica, because it lags too far behind.
 fn evicted(moment: &Moment<'_>, node: NodeId) -> Option<Note> {
-    let avoid = |client: &&replication::run::ClientView| client.evicted & node.bit() != 0;
-    let who: Vec<ClientId> = moment
+    let names: Vec<&str> = moment
         .clients()
         .iter()
-        .filter(avoid)
-        .map(|client| client.id)
+        .filter(|client| client.evicted & node.bit() != 0)
+        .map(|client| moment.names.client(client.id))
         .collect();
-    let names: Vec<&str> = who
-        .iter()
-        .map(|client| moment.names.client(*client))
-        .collect();
-    if who.is_empty() {
+    if names.is_empty() {
         return None;
     }
     let people = listed(&names);
-    let short = [
-        tr!("avoided by {people}"),
-        tr!(context: "state of a replica", "avoided").to_owned(),
-    ];
-    let said = trn!(
-        who.len(),
+    let long = tr!("avoided by {people}");
+    let short = tr!(context: "state of a replica", "avoided");
+    let aria = trn!(
+        names.len(),
         "{people} no longer reads from it",
         "{people} no longer read from it"
     );
-    let note = Note::new("avoided", Tone::Warn, &[&short[0], &short[1]]);
-    Some(
-        note.since(moment.last_state_change(|kind| matches!(kind, Kind::Evicted { .. })))
-            .said(said),
-    )
+    let eviction = moment.last_state_change(|kind| matches!(kind, Kind::Evicted { .. }));
+    let note = Note::new("avoided", Tone::Warn, &[&long, short]);
+    Some(note.since(eviction).aria(aria))
 }
 
 /// For PostgreSQL's standbys: whether a replica is on the list, and whether its leader believes that it is connected.
 fn standby(moment: &Moment<'_>, node: NodeId) -> Option<Note> {
     let Ack::Standbys {
         list,
-        first,
+        first: by_priority,
         count: needed,
     } = moment.run.settings().ack
     else {
         return None;
     };
-    if moment.is_leader(node) {
-        return None;
-    }
     // The leader itself does not count as a standby.
-    let standbys: Vec<NodeId> = list.iter().filter(|of| !moment.is_leader(*of)).collect();
-    let place = standbys.iter().position(|of| *of == node)?;
-    let is_gone = |standby: &NodeId| {
+    let standbys: Vec<NodeId> = list.iter().filter(|id| !moment.is_leader(*id)).collect();
+    let index = standbys.iter().position(|id| *id == node)?;
+    let is_connected = |standby: &NodeId| {
         let last = moment
             .last_state_change(|kind| matches!(kind, Kind::Standby { of, .. } if of == standby));
-        last.is_some_and(|record| {
-            matches!(
-                record.kind,
-                Kind::Standby {
-                    connected: false,
-                    ..
-                }
-            )
-        })
+        last.is_none_or(
+            |record| matches!(record.kind, Kind::Standby { connected, .. } if connected),
+        )
     };
-    let name = if first {
-        tr!("standby {number}", number = place + 1)
+    let name = if by_priority {
+        tr!("standby {number}", number = index + 1)
     } else {
         tr!(context: "state of a replica", "standby").to_owned()
     };
-    let before = standbys[..place]
-        .iter()
-        .filter(|other| !is_gone(other))
-        .count();
-    let (tone, state, said) = match (is_gone(&node), first) {
-        (true, _) => (
-            Tone::Warn,
-            tr!(context: "after “standby 1”", ": out"),
-            tr!("it is a standby, and the leader does not count on it now").to_owned(),
-        ),
-        (false, true) if before < usize::from(needed) => (
-            Tone::Ok,
-            tr!(context: "after “standby 1”", ": waited for"),
-            tr!("it is {standby_1} of the list", standby_1 = name),
-        ),
-        (false, true) => (
-            Tone::Muted,
-            tr!(context: "after “standby 1”", ": in reserve"),
-            tr!("it is {standby_1} of the list", standby_1 = name),
-        ),
-        (false, false) => (
-            Tone::Muted,
-            "",
-            tr!("it is a standby of the list").to_owned(),
-        ),
+    let connected_before = standbys[..index].iter().filter(|id| is_connected(id));
+    let ranked_aria = || tr!("it is {standby_1} of the list", standby_1 = name);
+    let (tone, state, aria) = if !is_connected(&node) {
+        let state = tr!(context: "after “standby 1”", ": out");
+        let aria = tr!("it is a standby, and the leader does not count on it now");
+        (Tone::Warn, state, aria.to_owned())
+    } else if !by_priority {
+        let aria = tr!("it is a standby of the list");
+        (Tone::Muted, "", aria.to_owned())
+    } else if connected_before.count() < usize::from(needed) {
+        let state = tr!(context: "after “standby 1”", ": waited for");
+        (Tone::Ok, state, ranked_aria())
+    } else {
+        let state = tr!(context: "after “standby 1”", ": in reserve");
+        (Tone::Muted, state, ranked_aria())
     };
-    let note = Note::new("standby", tone, &[&tr!("{name}{state}"), &name]).object();
-    Some(
-        note.since(moment.last_state_change(|kind| matches!(kind, Kind::Standby { .. })))
-            .said(said),
-    )
+    let change = moment.last_state_change(|kind| matches!(kind, Kind::Standby { .. }));
+    let note = Note::new("standby", tone, &[&tr!("{name}{state}"), &name]);
+    Some(note.indicator().since(change).aria(aria))
 }
 
 /// Whether a replica is in the in-sync set, as its leader knows it.
 fn in_sync(moment: &Moment<'_>, node: &NodeView) -> Option<Note> {
-    let members = in_sync_set(moment).filter(|_| node.role != Role::Manager)?;
-    let (tone, wordings, said) = match (members & node.id.bit(), members.count_ones()) {
-        (0, _) => (
-            Tone::Warn,
-            [tr!("out of the set"), tr!(context: "not a member", "out")],
-            tr!("it is not in the in-sync set"),
-        ),
-        (_, 1) => (
-            Tone::Ok,
-            [tr!("alone in the in-sync set"), tr!("in sync, alone")],
-            tr!("it is in the in-sync set"),
-        ),
-        _ => (
-            Tone::Ok,
-            [tr!("in the in-sync set"), tr!("in sync")],
-            tr!("it is in the in-sync set"),
-        ),
+    let members = in_sync_set(moment)?;
+    if node.role == Role::Manager {
+        return None;
+    }
+    let note = if members & node.id.bit() == 0 {
+        let wordings = [tr!("out of the set"), tr!(context: "not a member", "out")];
+        Note::new("set", Tone::Warn, &wordings).aria(tr!("it is not in the in-sync set"))
+    } else {
+        let wordings = match members.count_ones() {
+            1 => [tr!("alone in the in-sync set"), tr!("in sync, alone")],
+            _ => [tr!("in the in-sync set"), tr!("in sync")],
+        };
+        Note::new("set", Tone::Ok, &wordings).aria(tr!("it is in the in-sync set"))
     };
-    let changed = moment.last_state_change(|kind| matches!(kind, Kind::InSync { .. }));
-    Some(Note::new("set", tone, &wordings).since(changed).said(said))
+    Some(note.since(moment.last_state_change(|kind| matches!(kind, Kind::InSync { .. }))))
 }
 
-fn is_upgraded(moment: &Moment<'_>, node: NodeId) -> bool {
+fn other_storage_version(moment: &Moment<'_>, node: NodeId) -> Option<Note> {
     let settings = moment.run.settings();
-    settings.stream == Stream::WriteAheadLog && settings.upgraded & node.bit() != 0
+    if settings.stream != Stream::WriteAheadLog || settings.upgraded & node.bit() == 0 {
+        return None;
+    }
+    let wordings = [
+        tr!("other storage version"),
+        tr!("other version"),
+        tr!(context: "version 2", "v2"),
+    ];
+    let note = Note::new("stream", Tone::Muted, &wordings).icon(Icon::Disk);
+    Some(note.aria(tr!("it has another storage version")))
+}
+
+fn trimmed_log(node: &NodeView) -> Option<Note> {
+    let trimmed = node.logs.iter().map(|log| log.trimmed).max();
+    let trimmed = trimmed.filter(|entries| *entries > 0)?;
+    let long = tr!("log deleted up to entry {trimmed}");
+    let short =
+        trn!(context: "entries of a log", trimmed, "{trimmed} trimmed", "{trimmed} trimmed");
+    let note = Note::new("trimmed", Tone::Muted, &[&long, &short]).icon(Icon::Log);
+    Some(note.aria(tr!("its log begins after entry {trimmed}")))
 }

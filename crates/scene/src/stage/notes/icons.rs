@@ -1,8 +1,8 @@
-//! The small line drawings of notes.
+//! The icons of notes, as SVG paths that can be scaled.
 
 use crate::shapes::geometry::{Point, path};
 
-/// A thing that a note is about.
+/// A small line drawing.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Icon {
     Again,
@@ -28,7 +28,7 @@ pub(super) enum Icon {
 }
 
 impl Icon {
-    /// Its path, in a square of 16 units around the pen's place. All commands are relative.
+    /// The SVG path in a square of 16 units, starting from its centre. All commands are relative.
     fn strokes(self) -> &'static str {
         match self {
             Icon::Again => "m 5.5 -3 a 6 6 0 1 0 .5 4 m .5 -8 v 4.5 h -4.5",
@@ -59,43 +59,28 @@ impl Icon {
         }
     }
 
-    /// The `d` of its path in a square with this side.
+    /// The SVG path, scaled to a square with this centre and side.
     pub fn path(self, centre: Point, side: f64) -> String {
-        let mut d = path("M# #", &[centre.x, centre.y]);
-        let mut since_arc = usize::MAX;
-        for word in self.strokes().split_whitespace() {
-            since_arc = if word == "a" {
-                0
-            } else {
-                since_arc.saturating_add(1)
+        let mut scaled = path("M# #", &[centre.x, centre.y]);
+        let mut tokens_since_arc = usize::MAX;
+        for token in self.strokes().split_whitespace() {
+            tokens_since_arc = match token {
+                "a" => 0,
+                _ => tokens_since_arc.saturating_add(1),
             };
-            // An arc's angle and its two flags are no lengths.
-            match units(word).filter(|_| !(3..=5).contains(&since_arc)) {
-                Some(length) => d += &path(" #", &[length * side / 16.0]),
-                None => d.extend([" ", word]),
+            // An arc's third to fifth arguments are an angle and two flags, which must not be scaled.
+            let is_angle_or_flag = (3..=5).contains(&tokens_since_arc);
+            match parse_number(token) {
+                Some(length) if !is_angle_or_flag => scaled += &path(" #", &[length * side / 16.0]),
+                _ => scaled.extend([" ", token]),
             }
         }
-        d
+        scaled
     }
 }
 
-/// A number with at most one decimal. The standard reader of floats is large: see
-/// `docs/adr/0004-the-size-of-the-page.md`.
-fn units(word: &str) -> Option<f64> {
-    let digits: i32 = word.replace('.', "").parse().ok()?;
-    Some(f64::from(digits) / if word.contains('.') { 10.0 } else { 1.0 })
-}
-
-/// The `d` of an arc that begins at the top of a circle, and goes this share of the way round.
-pub(in crate::stage) fn arc(centre: Point, r: f64, share: f64) -> String {
-    // Turning a point step by step needs no trigonometry. A step is a 48th of the circle.
-    const COS: f64 = 0.991_444_861;
-    const SIN: f64 = 0.130_526_192;
-    let (mut x, mut y) = (0.0, -r);
-    let mut d = path("M# #", &[centre.x, centre.y + y]);
-    for _ in 0..(48.0 * share.min(1.0)).ceil() as u8 {
-        (x, y) = (x * COS - y * SIN, x * SIN + y * COS);
-        d += &path("L# #", &[centre.x + x, centre.y + y]);
-    }
-    d
+/// Parses a number with at most one decimal. The standard float parser is large: see `docs/adr/0004-the-size-of-the-page.md`.
+fn parse_number(token: &str) -> Option<f64> {
+    let digits: i32 = token.replace('.', "").parse().ok()?;
+    Some(f64::from(digits) / if token.contains('.') { 10.0 } else { 1.0 })
 }

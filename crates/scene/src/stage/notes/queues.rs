@@ -1,179 +1,160 @@
-//! What waits at a replica: a new leader's backlog, writes behind a lock, writes that readers can't see yet, and reads
-//! that a follower has confirmed first.
+//! Notes on what waits at a replica: a new leader's backlog, writes behind a row lock, writes above the high watermark, and reads
+//! that a follower first confirms with its leader.
 
 use replication::primitives::ids::{Place, WriteId};
 use replication::run::{LogView, NodeView, Role};
 use replication::scenario::{Ack, Backlog, Visible};
-use replication::trace::{Kind, MessageKind};
+use replication::trace::{Kind, MessageKind, Record};
 use replication::view::Waiting;
 use run_index::Moment;
 use text::{tr, trn};
 
 use super::icons::Icon;
-use super::{Fate, Note, Piece};
+use super::note::{Element, Note, NoteKind, ValueState};
 use crate::shapes::tone::Tone;
 
 /// How many writes of a queue are drawn.
-const DRAWN_MAX: usize = 3;
+const DRAWN_WRITES_MAX: usize = 3;
 
 pub(super) fn notes(moment: &Moment<'_>, node: &NodeView) -> Vec<Note> {
     if !node.up || node.logs.is_empty() || moment.is_multi_leader() {
         return Vec::new();
     }
-    let all = [
+    let notes = [
         backlog(moment, node),
-        locked(moment, node),
-        hidden(moment, node),
-        confirming(moment, node),
+        locked_writes(moment, node),
+        above_high_watermark(moment, node),
+        confirming_read(moment, node),
     ];
-    all.into_iter().flatten().collect()
+    notes.into_iter().flatten().collect()
 }
 
-/// A note with the first writes of a queue. `None` if it is empty. `said` puts their number in words for screen readers.
-fn queue(
-    moment: &Moment<'_>,
-    note: Note,
-    writes: &[WriteId],
-    said: fn(usize) -> String,
-) -> Option<Note> {
-    let drawn = writes.iter().take(DRAWN_MAX);
-    let drawn = drawn.map(|write| Piece::of(moment, *write, Fate::Awaited));
-
-    (!writes.is_empty()).then(|| {
-        drawn
-            .fold(note, Note::with)
-            .passing()
-            .said(said(writes.len()))
-    })
+/// Adds the values of a queue's first writes to a note.
+fn with_queue(moment: &Moment<'_>, note: Note, writes: &[WriteId]) -> Note {
+    let drawn = writes.iter().take(DRAWN_WRITES_MAX);
+    note.with_all(drawn.map(|write| Element::value(moment, *write, ValueState::Pending)))
 }
 
-/// The writes of a log that reads don't show yet, up to an index.
-fn unshown(log: &LogView, upto: u32) -> Vec<WriteId> {
-    let entries = log.tail.iter();
-    let unshown = entries.filter(|entry| (log.applied + 1..=upto).contains(&entry.position.index));
-    unshown.filter_map(|entry| entry.write).collect()
+/// The writes of a log that reads don't show yet, up to and including `last_index`.
+fn unapplied_writes(log: &LogView, last_index: u32) -> Vec<WriteId> {
+    log.tail
+        .iter()
+        .filter(|entry| (log.applied + 1..=last_index).contains(&entry.position.index))
+        .filter_map(|entry| entry.write)
+        .collect()
 }
 
-fn led(node: &NodeView) -> Option<&LogView> {
+/// The first log that a node leads.
+fn leader_log(node: &NodeView) -> Option<&LogView> {
     node.logs.iter().find(|log| log.role == Role::Leader)
 }
 
-fn backlog(moment: &Moment<'_>, node: &NodeView) -> Option<Note> {
-    let log = led(node).filter(|log| log.epoch > 1)?;
-    let (tone, wordings) = match moment.options().backlog {
-        Backlog::AppliedFirst if !log.serving => (
-            Tone::Warn,
-            [tr!("backlog first: clients wait"), tr!("backlog")],
-        ),
-        Backlog::ServedStale => (Tone::Bad, [tr!("backlog: shows old data"), tr!("backlog")]),
+/// The entries that a promoted leader had when it took over, and has not applied yet.
+fn backlog(moment: &Moment<'_>, leader: &NodeView) -> Option<Note> {
+    let log = leader_log(leader).filter(|log| log.epoch > 1)?;
+    let (tone, long) = match moment.options().backlog {
+        Backlog::AppliedFirst if !log.serving => (Tone::Warn, tr!("backlog first: clients wait")),
+        Backlog::ServedStale => (Tone::Bad, tr!("backlog: shows old data")),
         _ => return None,
     };
-    let (inherited, promoted) =
-        moment
-            .state_changes()
-            .rev()
-            .find_map(|record| match record.kind {
-                Kind::Promoted {
-                    node: it,
-                    partition,
-                    last,
-                    ..
-                } if (it, partition) == (node.id, log.partition) => Some((last.index, record)),
-                _ => None,
-            })?;
-    let note = Note::new("backlog", tone, &wordings)
-        .icon(Icon::Log)
-        .object()
-        .since(promoted);
-    (log.applied < inherited).then(|| {
-        let drawn = unshown(log, inherited).into_iter().take(DRAWN_MAX);
-        let drawn = drawn.map(|write| Piece::of(moment, write, Fate::Awaited));
-        let count = inherited - log.applied;
-        let entries = trn!(count, "{count} entry", "{count} entries");
-        drawn
-            .fold(note, Note::with)
-            .said(tr!("its backlog has {entries}"))
-    })
-}
-
-/// Whether a write that waits at this node is behind a row lock. Such a write is in no log yet.
-fn is_locked(moment: &Moment<'_>, node: &NodeView, waiting: &Waiting) -> bool {
-    let mut entries = node.logs.iter().flat_map(|log| &log.tail);
-    moment.options().row_locks && waiting.have == 0 && entries.all(|it| it.write != waiting.write)
-}
-
-fn locked(moment: &Moment<'_>, node: &NodeView) -> Option<Note> {
-    let waiting = node.waiting.iter().filter(|it| is_locked(moment, node, it));
-    let writes: Vec<WriteId> = waiting.filter_map(|waiting| waiting.write).collect();
-    let note = Note::new(
-        "lock",
-        Tone::Warn,
-        &[tr!("waits for the lock"), tr!(context: "a write", "waits")],
-    )
-    .icon(Icon::Lock);
-    queue(moment, note, &writes, |count| {
-        trn!(
-            count,
-            "{count} write behind a lock",
-            "{count} writes behind a lock"
-        )
-    })
-}
-
-/// Kafka: what is above the high watermark.
-fn hidden(moment: &Moment<'_>, node: &NodeView) -> Option<Note> {
-    let (log, settings) = (led(node)?, moment.run.settings());
-    let is_set =
-        matches!(settings.ack, Ack::InSync { .. }) && settings.visible == Visible::OnCommit;
-    if !is_set || !moment.options().ack_high_watermark {
+    let mut changes = moment.state_changes().rev();
+    let (promotion, inherited_length) = changes.find_map(|record| match record.kind {
+        Kind::Promoted {
+            node,
+            partition,
+            last,
+            ..
+        } if (node, partition) == (leader.id, log.partition) => Some((record, last.index)),
+        _ => None,
+    })?;
+    if log.applied >= inherited_length {
         return None;
     }
-    let note = Note::new(
-        "watermark",
-        Tone::Muted,
-        &[
-            tr!("hidden until the set has it"),
-            tr!(context: "a write", "hidden"),
-        ],
+    let count = inherited_length - log.applied;
+    let entries = trn!(count, "{count} entry", "{count} entries");
+    let note = Note::new("backlog", tone, &[long, tr!("backlog")])
+        .icon(Icon::Log)
+        .indicator()
+        .since(promotion)
+        .aria(tr!("its backlog has {entries}"));
+    let writes = unapplied_writes(log, inherited_length);
+    Some(with_queue(moment, note, &writes))
+}
+
+/// The writes that wait for a row lock. Such a write is in no log yet.
+fn locked_writes(moment: &Moment<'_>, node: &NodeView) -> Option<Note> {
+    let is_locked = |waiting: &&Waiting| {
+        let mut entries = node.logs.iter().flat_map(|log| &log.tail);
+        moment.options().row_locks
+            && waiting.have == 0
+            && entries.all(|entry| entry.write != waiting.write)
+    };
+    let locked = node.waiting.iter().filter(is_locked);
+    let writes: Vec<WriteId> = locked.filter_map(|waiting| waiting.write).collect();
+    if writes.is_empty() {
+        return None;
+    }
+    let aria = trn!(
+        writes.len(),
+        "{count} write behind a lock",
+        "{count} writes behind a lock",
+        count = writes.len()
     );
-    queue(moment, note, &unshown(log, log.length), |count| {
-        trn!(
+    let wordings = [tr!("waits for the lock"), tr!(context: "a write", "waits")];
+    let note = Note::new("lock", Tone::Warn, &wordings)
+        .icon(Icon::Lock)
+        .kind(NoteKind::Transient);
+    Some(with_queue(moment, note, &writes).aria(aria))
+}
+
+/// Kafka: the writes that readers can't see until the in-sync set has them.
+fn above_high_watermark(moment: &Moment<'_>, node: &NodeView) -> Option<Note> {
+    let (log, settings) = (leader_log(node)?, moment.run.settings());
+    let has_watermark = matches!(settings.ack, Ack::InSync { .. })
+        && settings.visible == Visible::OnCommit
+        && moment.options().ack_high_watermark;
+    if !has_watermark {
+        return None;
+    }
+    let writes = unapplied_writes(log, log.length);
+    let count = writes.len();
+    (count > 0).then(|| {
+        let aria = trn!(
             count,
             "{count} write hidden from readers",
             "{count} writes hidden from readers"
-        )
+        );
+        let long = tr!("hidden until the set has it");
+        let short = tr!(context: "a write", "hidden");
+        let note = Note::new("watermark", Tone::Muted, &[long, short]).kind(NoteKind::Transient);
+        with_queue(moment, note, &writes).aria(aria)
     })
 }
 
-fn confirming(moment: &Moment<'_>, node: &NodeView) -> Option<Note> {
-    let busy = moment.clients().iter().filter_map(|client| client.busy);
-    let reads: Vec<_> = busy.filter(|op| moment.write_of(*op).is_none()).collect();
+/// A follower whose last message about a pending read is a question to its leader.
+fn confirming_read(moment: &Moment<'_>, node: &NodeView) -> Option<Note> {
+    let pending = moment.clients().iter().filter_map(|client| client.busy);
+    let reads: Vec<_> = pending
+        .filter(|op| moment.write_of(*op).is_none())
+        .collect();
     if reads.is_empty() || !moment.options().followers_confirm {
         return None;
     }
-    let last = moment
-        .recent_records()
-        .find_map(|record| match record.kind {
-            Kind::Sent {
-                from,
-                message,
-                carries,
-                ..
-            } if from == Place::Node(node.id)
-                && carries.op.is_some_and(|op| reads.contains(&op)) =>
-            {
-                Some(message)
-            }
-            _ => None,
-        });
-    let note = Note::new(
-        "confirm",
-        Tone::Leader,
-        &[tr!("asks the leader first"), tr!("asks first")],
-    )
-    .icon(Icon::Clock);
-    (last == Some(MessageKind::Inspect)).then(|| {
-        note.passing()
-            .said(tr!("it confirms a read with the leader"))
-    })
+    let sent_for_read = |record: &Record| match record.kind {
+        Kind::Sent {
+            from,
+            message,
+            carries,
+            ..
+        } if from == Place::Node(node.id) && reads.contains(&carries.op?) => Some(message),
+        _ => None,
+    };
+    if moment.recent_records().find_map(sent_for_read)? != MessageKind::Inspect {
+        return None;
+    }
+    let wordings = [tr!("asks the leader first"), tr!("asks first")];
+    let note = Note::new("confirm", Tone::Leader, &wordings)
+        .icon(Icon::Clock)
+        .kind(NoteKind::Transient);
+    Some(note.aria(tr!("it confirms a read with the leader")))
 }

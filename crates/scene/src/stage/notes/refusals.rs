@@ -1,15 +1,18 @@
-//! The “no” of a copy that refuses a message, with its reason.
+//! The note on a replica that has refused a message, with its reason.
 
 use replication::run::NodeView;
 use run_index::{Moment, Refusal};
 use text::tr;
 
-use super::Note;
 use super::icons::Icon;
+use super::note::{Note, NoteKind};
 use crate::shapes::tone::Tone;
 
 pub(super) fn note(moment: &Moment<'_>, node: &NodeView) -> Option<Note> {
-    let (sent, refusal) = moment.standing_refusal(node.id).filter(|_| node.up)?;
+    if !node.up {
+        return None;
+    }
+    let (sent, refusal) = moment.standing_refusal(node.id)?;
     let reason = match refusal {
         Refusal::NotLeader if moment.run.scenario().is_chain() => tr!("no: wrong end of the chain"),
         Refusal::NotLeader if moment.has_logs() => tr!("no: I don’t lead"),
@@ -23,5 +26,6 @@ pub(super) fn note(moment: &Moment<'_>, node: &NodeView) -> Option<Note> {
     };
     let wordings = [reason, tr!(context: "on a message", "no")];
     let note = Note::new("refusal", Tone::Warn, &wordings).icon(Icon::NoEntry);
-    Some(note.always().since(sent).said(tr!("it says “{reason}”")))
+    let note = note.kind(NoteKind::Always).since(sent);
+    Some(note.aria(tr!("it says “{reason}”")))
 }

@@ -1,8 +1,10 @@
-//! Inside a copy: what is received, on disk or visible, what a crash took, and what a repair or a backup brought.
+//! Notes on a replica's storage: lost, discarded, repaired and unapplied writes, tombstones and backups.
+//!
+//! A note's `wordings` are alternative texts, the longest first. A `verdict` note is hidden in exams.
 
 use narration::Wording;
 use narration::quantity::duration;
-use replication::primitives::ids::{Change, KeyId, NodeId, Value, WriteId};
+use replication::primitives::ids::{KeyId, NodeId, Value, WriteId};
 use replication::run::NodeView;
 use replication::scenario::Repair;
 use replication::trace::{Kind, MessageKind, Record};
@@ -10,168 +12,146 @@ use run_index::Moment;
 use text::{tr, trn};
 
 use super::icons::Icon;
-use super::timers::ring;
-use super::{Fate, Note, Piece};
+use super::note::{Element, Note, NoteKind, ValueState};
 use crate::shapes::tone::Tone;
+
+/// How many of the newest backups are listed.
+const BACKUPS_LISTED: usize = 3;
 
 /// The notes on what a node stores, the most urgent first.
 pub(super) fn notes(moment: &Moment<'_>, node: &NodeView) -> Vec<Note> {
     if node.held.is_empty() {
         return Vec::new();
     }
-    let all = [
-        forgotten(moment, node),
-        last_event(moment, node),
+    let notes = [
+        expired_tombstone(moment, node),
+        last_event(moment, node.id),
         lost_by_leader(moment, node),
         diverged(moment, node),
-        on_its_way_in(moment, node),
+        unapplied(moment, node),
         tombstone(moment, node),
-        missed(moment, node),
+        missed_while_down(moment, node),
         backups(moment, node),
     ];
-    all.into_iter().flatten().collect()
+    notes.into_iter().flatten().collect()
 }
 
-/// The last thing that happened to a node's data, other than an ordinary write.
-fn last_event(moment: &Moment<'_>, node: &NodeView) -> Option<Note> {
-    let lost = |write| Piece::of(moment, write, Fate::Lost);
+/// The last thing that has happened to a replica's data since the newest write began, other than an ordinary write.
+fn last_event(moment: &Moment<'_>, replica: NodeId) -> Option<Note> {
     let note = |record: &Record| match record.kind {
-        Kind::Restored { node: at, .. } if at == node.id && record.cause.is_some() => {
-            let write = last_on_disk(moment, at, record)?;
-            let wordings = [tr!("never reached the disk"), tr!("not on disk")];
-            let note = Note::new("crash", Tone::Bad, &wordings)
-                .icon(Icon::Memory)
-                .with(lost(write));
-            Some(
-                note.said(tr!(
-                    "the crash took {write} from its cache",
-                    write = moment.write_number(write)
-                ))
-                .verdict(),
-            )
+        // A restore that another record has caused is a crash that lost unflushed writes.
+        Kind::Restored { node, .. } if node == replica && record.cause.is_some() => {
+            lost_from_cache(moment, replica, record)
         }
-        Kind::Restored { node: at, as_of } if at == node.id => {
-            let when = duration(as_of.0);
-            let wordings = [
-                &*tr!("restored to {when}"),
-                tr!(context: "state of a replica", "restored"),
-            ];
-            let note = Note::new("restore", Tone::Warn, &wordings).icon(Icon::Rewind);
-            Some(note.said(tr!("it was restored to {when}")))
-        }
-        Kind::Discarded {
-            node: at,
-            write: Some(write),
-            ..
-        } if at == node.id => {
-            let note = Note::new(
-                "discard",
-                Tone::Warn,
-                &[tr!(context: "a write", "thrown away")],
-            )
-            .with(lost(write));
-            Some(
-                note.said(tr!(
-                    "it has thrown {write} away",
-                    write = moment.write_number(write)
-                ))
-                .verdict(),
-            )
-        }
-        Kind::Installed { node: at, .. } if at == node.id => {
-            let note = Note::new(
-                "snapshot",
-                Tone::Ok,
-                &[tr!("got a snapshot"), tr!("snapshot")],
-            );
-            Some(
-                note.icon(Icon::Disk)
-                    .said(tr!("it has installed a snapshot")),
-            )
-        }
+        Kind::Restored { node, as_of } if node == replica => Some(restored(as_of.0)),
+        Kind::Discarded { node, write, .. } if node == replica => Some(discarded(moment, write?)),
+        Kind::Installed { node, .. } if node == replica => Some(snapshot()),
         Kind::HintGone {
-            node: at,
+            node,
             home,
             write,
             expired: true,
             ..
-        } if at == node.id => {
-            let home = moment.names.node(home);
-            let note = Note::new(
-                "hint",
-                Tone::Warn,
-                &[
-                    &tr!("hint for {home} expired"),
-                    tr!(context: "a hint or a tombstone", "expired"),
-                ],
-            );
-            Some(
-                note.with(Piece::Ring(0.0))
-                    .object()
-                    .with(lost(write))
-                    .said(tr!("its hint for {home} has expired")),
-            )
-        }
-        Kind::Stored {
-            node: at,
-            write,
-            newest: true,
-            ..
-        } if at == node.id => repaired(moment, record, write),
-        _ => None,
-    };
-    moment
-        .since_last_write()
-        .find_map(|record| Some(note(record)?.since(record)))
-}
-
-/// The newest write that a node had persisted before a record.
-fn last_on_disk(moment: &Moment<'_>, at: NodeId, before: &Record) -> Option<WriteId> {
-    let mut earlier = moment
-        .recent_records()
-        .skip_while(|record| record.seq >= before.seq);
-    earlier.find_map(|record| match record.kind {
-        Kind::Persisted { node, write, .. } if node == at => Some(write),
+        } if node == replica => Some(expired_hint(moment, home, write)),
         Kind::Stored {
             node,
             write,
             newest: true,
             ..
-        } if node == at => Some(Some(write)),
+        } if node == replica => repaired(moment, record, write),
         _ => None,
-    })?
+    };
+    let mut records = moment.since_last_write();
+    records.find_map(|record| Some(note(record)?.since(record)))
 }
 
+/// The newest write that a replica had stored before the `rollback` of a crash.
+fn lost_from_cache(moment: &Moment<'_>, replica: NodeId, rollback: &Record) -> Option<Note> {
+    let lost = moment
+        .recent_records()
+        .skip_while(|record| record.seq >= rollback.seq)
+        .find_map(|record| match record.kind {
+            // This entry may have no write. Then there is no note.
+            Kind::Persisted { node, write, .. } if node == replica => Some(write),
+            Kind::Stored {
+                node,
+                write,
+                newest: true,
+                ..
+            } if node == replica => Some(Some(write)),
+            _ => None,
+        })
+        .flatten()?;
+    let write = moment.write_number(lost);
+    let wordings = [tr!("never reached the disk"), tr!("not on disk")];
+    let note = Note::new("crash", Tone::Bad, &wordings)
+        .icon(Icon::Memory)
+        .with(Element::value(moment, lost, ValueState::Lost))
+        .aria(tr!("the crash took {write} from its cache"));
+    Some(note.verdict())
+}
+
+fn restored(as_of_us: u64) -> Note {
+    let when = duration(as_of_us);
+    let short = tr!(context: "state of a replica", "restored");
+    Note::new("restore", Tone::Warn, &[&tr!("restored to {when}"), short])
+        .icon(Icon::Rewind)
+        .aria(tr!("it was restored to {when}"))
+}
+
+fn discarded(moment: &Moment<'_>, lost: WriteId) -> Note {
+    let write = moment.write_number(lost);
+    let text = tr!(context: "a write", "thrown away");
+    Note::new("discard", Tone::Warn, &[text])
+        .with(Element::value(moment, lost, ValueState::Lost))
+        .aria(tr!("it has thrown {write} away"))
+        .verdict()
+}
+
+fn snapshot() -> Note {
+    let wordings = [tr!("got a snapshot"), tr!("snapshot")];
+    let note = Note::new("snapshot", Tone::Ok, &wordings).icon(Icon::Disk);
+    note.aria(tr!("it has installed a snapshot"))
+}
+
+fn expired_hint(moment: &Moment<'_>, home: NodeId, write: WriteId) -> Note {
+    let home = moment.names.node(home);
+    let long = tr!("hint for {home} expired");
+    let short = tr!(context: "a hint or a tombstone", "expired");
+    Note::new("hint", Tone::Warn, &[&long, short])
+        .with(Element::Ring(0.0))
+        .with(Element::value(moment, write, ValueState::Lost))
+        .indicator()
+        .aria(tr!("its hint for {home} has expired"))
+}
+
+/// A write that has come by read repair, anti-entropy or hinted handoff.
 fn repaired(moment: &Moment<'_>, stored: &Record, write: WriteId) -> Option<Note> {
     let (_, message) = moment.triggering_message(stored)?;
     let from = moment.place_name(message.from);
-    let (long, short) = match (message.kind, moment.run.settings().repair) {
-        (MessageKind::Repair, Repair::Background) => {
-            (tr!("repaired after a read").to_owned(), tr!("read repair"))
+    let (long, short) = match message.kind {
+        MessageKind::Repair => {
+            let (long, short) = match moment.run.settings().repair {
+                Repair::Background => (tr!("repaired after a read"), tr!("read repair")),
+                Repair::WriteBack => (tr!("repaired before the answer"), tr!("written back")),
+                _ => (tr!("repaired before the answer"), tr!("read repair")),
+            };
+            (long.to_owned(), short)
         }
-        (MessageKind::Repair, Repair::WriteBack) => (
-            tr!("repaired before the answer").to_owned(),
-            tr!("written back"),
-        ),
-        (MessageKind::Repair, _) => (
-            tr!("repaired before the answer").to_owned(),
-            tr!("read repair"),
-        ),
-        (MessageKind::Compare | MessageKind::Differ, _) => {
+        MessageKind::Compare | MessageKind::Differ => {
             (tr!("found by comparing with {from}"), tr!("by comparing"))
         }
-        (MessageKind::Handoff, _) => (
+        MessageKind::Handoff => (
             tr!("handed over by {from}"),
             tr!(context: "a write", "handed over"),
         ),
         _ => return None,
     };
+    let value = Element::value(moment, write, ValueState::Present);
+    let write = moment.write_number(write);
+    let aria = tr!("{write} was {repaired_how}", repaired_how = long);
     let note = Note::new("repair", Tone::Ok, &[&long, short]).icon(Icon::Repair);
-    Some(note.with(Piece::of(moment, write, Fate::Kept)).said(tr!(
-        "{write} was {repaired_how}",
-        write = moment.write_number(write),
-        repaired_how = long
-    )))
+    Some(note.with(value).aria(aria))
 }
 
 /// An acknowledged write that the leader does not have.
@@ -180,73 +160,55 @@ fn lost_by_leader(moment: &Moment<'_>, node: &NodeView) -> Option<Note> {
         return None;
     }
     let mut acked = (0..moment.structure.keys).filter_map(|key| moment.newest_acked(KeyId(key)));
-    let write = acked.find(|acked| moment.is_abandoned(acked))?.write;
-    let had_it = moment.appended_us(node.id, write).is_some();
-    let words = if had_it {
-        tr!("lost here")
-    } else {
-        tr!("never came here")
+    let lost = acked.find(|acked| moment.is_abandoned(acked))?.write;
+    let long = match moment.appended_us(node.id, lost) {
+        Some(_) => tr!("lost here"),
+        None => tr!("never came here"),
     };
-    Some(
-        Note::new(
-            "lost-write",
-            Tone::Bad,
-            &[words, tr!(context: "a write", "lost")],
-        )
-        .since(moment.last_state_change(|kind| {
-            matches!(kind, Kind::Promoted { .. } | Kind::Restarted { .. })
-        }))
-        .with(Piece::of(moment, write, Fate::Lost))
-        .said(tr!(
-            "it does not have {write}, which was acknowledged",
-            write = moment.write_number(write)
-        ))
-        .verdict(),
-    )
+    let (short, write) = (tr!(context: "a write", "lost"), moment.write_number(lost));
+    let is_takeover = |kind: &Kind| matches!(kind, Kind::Promoted { .. } | Kind::Restarted { .. });
+    let note = Note::new("lost-write", Tone::Bad, &[long, short])
+        .since(moment.last_state_change(is_takeover))
+        .with(Element::value(moment, lost, ValueState::Lost))
+        .aria(tr!("it does not have {write}, which was acknowledged"));
+    Some(note.verdict())
 }
 
-/// The same write has another value here than at another copy. Both have one colour, so nothing else would show it.
+/// A function call, such as `RAND()`, that has another result here than at another replica. Nothing else would show that.
 fn diverged(moment: &Moment<'_>, node: &NodeView) -> Option<Note> {
-    let write = node.held.iter().enumerate().find_map(|(key, own)| {
+    let write = node.held.iter().enumerate().find_map(|(key, held)| {
+        let write = held.write?;
         let mut others = moment.replicas().filter_map(|other| other.held.get(key));
-        let differs = others.any(|other| other.write == own.write && other.value != own.value);
-        let is_call = matches!(moment.index.writes.get(own.write?)?.change, Change::Call(_));
-        own.write.filter(|_| differs && is_call)
+        let differs = others.any(|other| other.write == held.write && other.value != held.value);
+        (differs && moment.is_computed(write)).then_some(write)
     })?;
     let call = moment.request_label(write);
-    let note = Note::new(
-        "diverged",
-        Tone::Bad,
-        &[
-            &tr!("its own {call}"),
-            tr!(context: "state of a replica", "differs"),
-        ],
-    );
-    Some(
-        note.icon(Icon::Unequal)
-            .since_us(moment.appended_us(node.id, write).unwrap_or(0))
-            .said(tr!("it has its own result of {call}"))
-            .verdict(),
-    )
+    let short = tr!(context: "state of a replica", "differs");
+    let note = Note::new("diverged", Tone::Bad, &[&tr!("its own {call}"), short])
+        .icon(Icon::Unequal)
+        .since_us(moment.appended_us(node.id, write).unwrap_or(0))
+        .aria(tr!("it has its own result of {call}"));
+    Some(note.verdict())
 }
 
-/// Why a copy does not show a write that it has. The write itself is drawn in the copy.
-fn on_its_way_in(moment: &Moment<'_>, node: &NodeView) -> Option<Note> {
-    let mut keys = (0..moment.structure.keys).map(KeyId).filter(|_| node.up);
-    let (key, write) = keys.find_map(|key| Some((key, moment.unapplied_write(node, key)?)))?;
-    let log = moment.log_of(node, moment.structure.partition_of(key))?;
-    if moment.options().ack_high_watermark && moment.is_leader(node.id) {
-        // The note on the high watermark says more.
+/// Why a replica does not show a write that it has received. The write itself is drawn in the cylinder.
+fn unapplied(moment: &Moment<'_>, node: &NodeView) -> Option<Note> {
+    // The note on the high watermark says more.
+    let has_watermark = moment.options().ack_high_watermark && moment.is_leader(node.id);
+    if !node.up || has_watermark {
         return None;
     }
+    let mut keys = (0..moment.structure.keys).map(KeyId);
+    let (key, write) = keys.find_map(|key| Some((key, moment.unapplied_write(node, key)?)))?;
+    let log = moment.log_of(node, moment.structure.partition_of(key))?;
     let entry = log.tail.iter().rfind(|entry| entry.write == Some(write))?;
-    let is_held = node
+    let awaits_acks = node
         .waiting
         .iter()
         .any(|waiting| waiting.write == Some(write) && waiting.need > 1);
     let is_disk_slow =
         entry.position.index > log.persisted && moment.has_had_a_while(node.id, write);
-    let wordings: &[&str] = if is_held {
+    let wordings: &[&str] = if awaits_acks {
         &[tr!("held until “done”"), tr!("not shown yet")]
     } else if is_disk_slow {
         &[
@@ -256,126 +218,96 @@ fn on_its_way_in(moment: &Moment<'_>, node: &NodeView) -> Option<Note> {
     } else {
         &[tr!("not shown yet")]
     };
-    let note = Note::new("inside", Tone::Muted, wordings).passing();
-    Some(note.with(Piece::of(moment, write, Fate::Awaited)))
+    let note = Note::new("inside", Tone::Muted, wordings).kind(NoteKind::Transient);
+    Some(note.with(Element::value(moment, write, ValueState::Pending)))
 }
 
-/// Without a leader, a copy remembers a deletion, perhaps only for a while.
-fn tombstone(moment: &Moment<'_>, node: &NodeView) -> Option<Note> {
-    let mut deleted = node
-        .held
-        .iter()
-        .filter(|held| moment.is_leaderless() && held.value == Value::Absent);
-    let of =
-        deleted.find_map(|held| held.write.filter(|_| !moment.has_forgotten(node.id, *held)))?;
-    let note = Note::new("tombstone", Tone::Muted, &[tr!("tombstone")])
-        .object()
-        .icon(Icon::Tombstone);
-    let is_it = |record: &&Record| matches!(record.kind, Kind::Stored { node: at, write, newest: true, .. } if (at, write) == (node.id, of));
-    let timer = moment
-        .run
-        .settings()
-        .tombstone_expires_us
-        .zip(moment.recent_records().find(is_it));
-    let timer = timer.map(|(expires_us, stored)| ring(moment.elapsed_us(stored.at.0), expires_us));
-    Some(
-        timer
-            .into_iter()
-            .fold(note, Note::with)
-            .said(tr!("it keeps a tombstone")),
-    )
-}
-
-fn forgotten(moment: &Moment<'_>, node: &NodeView) -> Option<Note> {
-    let is_it = |record: &&Record| matches!(record.kind, Kind::TombstoneGone { node: at, .. } if at == node.id);
-    moment.since_last_write().find(is_it).map(|gone| {
-        let note = Note::new(
-            "tombstone",
-            Tone::Warn,
-            &[
-                tr!("tombstone expired"),
-                tr!(context: "a hint or a tombstone", "expired"),
-            ],
-        );
-        note.with(Piece::Ring(0.0))
-            .object()
-            .since(gone)
-            .icon(Icon::Tombstone)
-            .said(tr!("it has forgotten a deletion"))
-    })
-}
-
-/// Without a leader, a copy that was down lacks a write, and nothing brings it by itself.
-fn missed(moment: &Moment<'_>, node: &NodeView) -> Option<Note> {
-    if !moment.is_leaderless() || !node.up {
+/// Without a leader, a replica remembers a deletion, perhaps only for a while.
+fn tombstone(moment: &Moment<'_>, replica: &NodeView) -> Option<Note> {
+    if !moment.is_leaderless() {
         return None;
     }
-    let back = moment.last_state_change(|kind| *kind == Kind::Restarted { node: node.id })?;
-    let down = moment.last_state_change(
-        |kind| matches!(kind, Kind::Crashed { node: at, .. } if *at == node.id),
-    )?;
-    let keys = (0..moment.structure.keys).map(KeyId);
-    let mut stale = keys.filter(|key| {
-        moment.replicas_of(*key).contains(&node.id)
-            && moment.is_stale(*key, &node.held, &node.siblings)
-    });
-    let acked = stale.find_map(|key| {
-        moment
-            .newest_acked(key)
-            .filter(|acked| (down.seq..back.seq).contains(&acked.seq))
-    })?;
-    let note = Note::new(
-        "missed",
-        Tone::Warn,
-        &[
-            tr!("missed while it was down"),
-            tr!(context: "a write", "missed"),
-        ],
-    );
-    Some(
-        note.with(Piece::of(moment, acked.write, Fate::Awaited))
-            .since(moment.record(acked.seq))
-            .read_out()
-            .verdict(),
-    )
+    let deletion = replica
+        .held
+        .iter()
+        .filter(|held| held.value == Value::Absent && held.write.is_some())
+        .find(|held| !moment.has_forgotten(replica.id, **held))?
+        .write?;
+    let is_store = |record: &&Record| match record.kind {
+        Kind::Stored {
+            node,
+            write,
+            newest,
+            ..
+        } => newest && (node, write) == (replica.id, deletion),
+        _ => false,
+    };
+    let mut note = Note::new("tombstone", Tone::Muted, &[tr!("tombstone")]).icon(Icon::Tombstone);
+    if let Some(expires_us) = moment.run.settings().tombstone_expires_us
+        && let Some(stored) = moment.recent_records().find(is_store)
+    {
+        note = note.with(Element::timer(moment.elapsed_us(stored.at.0), expires_us));
+    }
+    Some(note.indicator().aria(tr!("it keeps a tombstone")))
 }
 
-/// The shelf of backups. It stands at the first replica.
+fn expired_tombstone(moment: &Moment<'_>, replica: &NodeView) -> Option<Note> {
+    let is_expiry = |record: &&Record| matches!(record.kind, Kind::TombstoneGone { node, .. } if node == replica.id);
+    let expiry = moment.since_last_write().find(is_expiry)?;
+    let short = tr!(context: "a hint or a tombstone", "expired");
+    let note = Note::new("tombstone", Tone::Warn, &[tr!("tombstone expired"), short])
+        .with(Element::Ring(0.0))
+        .icon(Icon::Tombstone)
+        .aria(tr!("it has forgotten a deletion"));
+    Some(note.indicator().since(expiry))
+}
+
+/// Without a leader, a replica that was down lacks a write, and nothing brings it by itself.
+fn missed_while_down(moment: &Moment<'_>, replica: &NodeView) -> Option<Note> {
+    if !moment.is_leaderless() || !replica.up {
+        return None;
+    }
+    let restart = moment.last_state_change(|kind| *kind == Kind::Restarted { node: replica.id })?;
+    let is_crash = |kind: &Kind| matches!(kind, Kind::Crashed { node, .. } if *node == replica.id);
+    let downtime = moment.last_state_change(is_crash)?.seq..restart.seq;
+    let missed = (0..moment.structure.keys)
+        .map(KeyId)
+        .filter(|key| moment.replicas_of(*key).contains(&replica.id))
+        .filter(|key| moment.is_stale(*key, &replica.held, &replica.siblings))
+        .filter_map(|key| moment.newest_acked(key))
+        .find(|acked| downtime.contains(&acked.seq))?;
+    let long = tr!("missed while it was down");
+    let short = tr!(context: "a write", "missed");
+    let note = Note::new("missed", Tone::Warn, &[long, short])
+        .with(Element::value(moment, missed.write, ValueState::Pending))
+        .since(moment.record(missed.seq));
+    Some(note.aria_from_wording().verdict())
+}
+
+/// The list of backups, which is drawn at the first replica.
 fn backups(moment: &Moment<'_>, node: &NodeView) -> Option<Note> {
-    const SHOWN: usize = 3;
-    let kept = if node.id.0 == 0 {
-        moment.run.backups()
+    if node.id.0 != 0 {
+        return None;
+    }
+    let backups = moment.run.backups();
+    let count = backups.len();
+    let note = if backups.last()?.worked {
+        let text = trn!(count, "{count} backup", "{count} backups");
+        Note::new("backups", Tone::Muted, &[&text])
     } else {
-        Vec::new()
+        let wordings = [tr!("backups failed, unnoticed"), tr!("backups failed")];
+        Note::new("backups", Tone::Bad, &wordings)
     };
-    let all = trn!(
-        kept.len(),
-        "{count} backup",
-        "{count} backups",
-        count = kept.len()
-    );
-    let (tone, wordings) = if kept.last()?.worked {
-        (Tone::Muted, &[&*all][..])
-    } else {
-        (
-            Tone::Bad,
-            &[tr!("backups failed, unnoticed"), tr!("backups failed")][..],
-        )
-    };
-    let row = kept[kept.len().saturating_sub(SHOWN)..]
-        .iter()
-        .flat_map(|backup| {
-            let icon = if backup.worked {
-                Icon::Disk
-            } else {
-                Icon::Cross
-            };
-            let made =
-                tr!(context: "when a backup was made", "at {time}", time = duration(backup.at.0));
-            [Piece::Icon(icon), Piece::Words(made)]
-        });
-    Some(Note {
-        rows: vec![row.collect()],
-        ..Note::new("backups", tone, wordings).object()
-    })
+    let newest = &backups[count.saturating_sub(BACKUPS_LISTED)..];
+    let row = newest.iter().flat_map(|backup| {
+        let icon = if backup.worked {
+            Icon::Disk
+        } else {
+            Icon::Cross
+        };
+        let time = duration(backup.at.0);
+        let text = tr!(context: "when a backup was made", "at {time}");
+        [Element::Icon(icon), Element::Text(text)]
+    });
+    Some(note.rows(vec![row.collect()]).indicator())
 }

@@ -1,4 +1,5 @@
-//! Vectors beside a copy: those of its values, or its own vector clock and the write that waits for it.
+//! Notes with vectors: the version vectors of a replica's values or, with causal delivery, its vector clock and the write
+//! that it holds back.
 
 use narration::{VectorWording, Wording};
 use replication::primitives::ids::{Held, KeyId, Place};
@@ -8,94 +9,84 @@ use text::language::joined;
 use text::{tr, trn};
 
 use super::icons::Icon;
-use super::{Fate, Note, Piece};
+use super::note::{Element, Note, ValueState};
 use crate::shapes::tone::Tone;
 use crate::stage::replicas::spoken::with_comma;
 
-/// The most siblings whose vectors are drawn.
+/// With more siblings, no vectors are drawn.
 const SIBLINGS_MAX: usize = 3;
 
-/// Causal delivery: the oldest write that waits here, and what it waits for.
+/// Causal delivery: the oldest write that waits at a replica, and the write that it waits for.
 pub(super) fn held_back(moment: &Moment<'_>, node: &NodeView) -> Option<Note> {
-    let write = node
-        .waiting
-        .first()
-        .filter(|_| moment.is_multi_leader())?
-        .write?;
-    let held = moment.held_back_at(node.id, write)?;
-    let awaited = held.awaited?;
-    let waits = match node.waiting.len() - 1 {
+    if !moment.is_multi_leader() {
+        return None;
+    }
+    let blocked = node.waiting.first()?.write?;
+    let reason = moment.held_back_at(node.id, blocked)?;
+    let dependency = reason.awaited?;
+    let waits_for = match node.waiting.len() - 1 {
         0 => tr!(context: "between two writes", "waits for").to_owned(),
         more => {
             trn!(context: "between two writes", more, "and {more} more wait for", "and {more} more wait for")
         }
     };
-    let first = Piece::of(moment, write, Fate::Awaited);
-    let stamp = held
-        .stamp
-        .map(|stamp| Piece::Words(moment.vector_text(&stamp)));
+    let value = |write| Element::value(moment, write, ValueState::Pending);
+    let first_line = vec![Element::Icon(Icon::Lock), value(blocked)];
+    let second_line = vec![Element::Text(waits_for), value(dependency)];
+    let mut with_vector = first_line.clone();
+    with_vector.extend(
+        reason
+            .stamp
+            .map(|vector| Element::Text(moment.vector_text(&vector))),
+    );
 
-    let reason = vec![
-        Piece::Words(waits),
-        Piece::of(moment, awaited, Fate::Awaited),
+    let (write, awaited) = (
+        moment.write_number(blocked),
+        moment.write_number(dependency),
+    );
+    let text = tr!("{write} waits for {awaited}");
+    let mut note = Note::new("held-back", Tone::Warn, &[&text]).icon(Icon::Lock);
+    note.custom_layouts = vec![
+        vec![with_vector, second_line.clone()],
+        vec![first_line, second_line],
     ];
-    let (write, awaited) = (moment.write_number(write), moment.write_number(awaited));
-    let short = tr!("{write} waits for {awaited}");
-    let head = [Piece::Icon(Icon::Lock), first];
-    let note = Note {
-        forms: vec![
-            vec![head.iter().cloned().chain(stamp).collect(), reason.clone()],
-            vec![head.into(), reason],
-        ],
-        ..Note::new("held-back", Tone::Warn, &[&short]).icon(Icon::Lock)
-    };
-    let came = moment.recent_records().find(|it| {
-        moment.delivered(it).is_some_and(|(_, message)| {
-            message.to == Place::Node(node.id) && message.carries.write == node.waiting[0].write
+    let arrival = moment.recent_records().find(|record| {
+        moment.delivered(record).is_some_and(|(_, message)| {
+            message.to == Place::Node(node.id) && message.carries.write == Some(blocked)
         })
     });
-    Some(note.object().since(came).said(short))
+    Some(note.indicator().since(arrival).aria(text))
 }
 
-/// The copy's vector clock, or else the version vectors of the key that was written last.
+/// A replica's vector clock, or else the version vectors of the key that was written last.
 pub(super) fn note(moment: &Moment<'_>, node: &NodeView) -> Option<Note> {
     if moment.is_multi_leader() && moment.options().causal_delivery {
         let clock = moment.vector_text(&moment.clock_of(node.id)?);
-        let note = Note::new(
-            "vector",
-            Tone::Muted,
-            &[&tr!(context: "a vector clock", "has {clock}"), &clock],
-        );
-        return Some(note.object().said(tr!("its vector clock is {clock}")));
+        let long = tr!(context: "a vector clock", "has {clock}");
+        let note = Note::new("vector", Tone::Muted, &[&long, &clock]);
+        return Some(note.indicator().aria(tr!("its vector clock is {clock}")));
     }
-    let keys = (0..).map(KeyId).zip(&node.held);
-    let (key, _) = keys
-        .max_by_key(|(_, held)| held.write)
-        .filter(|_| moment.has_version_vectors())?;
-    let line = |held: Held| Some((held.write?, moment.version_vector_text(held.version?)?));
-    let lines: Vec<_> = Moment::values_with_siblings(&node.held, &node.siblings, key)
-        .filter_map(line)
-        .collect();
-    if lines.is_empty() || lines.len() > SIBLINGS_MAX {
+    if !moment.has_version_vectors() {
         return None;
     }
-    let said = lines
-        .iter()
-        .map(|(write, vector)| tr!(context: "a write and its version vector", "{write} is {vector}", write = moment.write_number(*write)));
-    let said = joined(&said.collect::<Vec<String>>(), &with_comma);
-    let rows = lines.iter().map(|(write, vector)| {
-        vec![
-            Piece::of(moment, *write, Fate::Kept),
-            Piece::Words(vector.clone()),
-        ]
-    });
-    // The vectors alone are in the order of the values on the copy.
-    let bare = lines
-        .iter()
-        .map(|(_, vector)| vec![Piece::Words(vector.clone())]);
-    let note = Note {
-        forms: vec![rows.collect(), bare.collect()],
-        ..Note::new("vector", Tone::Muted, &[])
-    };
-    Some(note.object().said(said))
+    let keys = (0..).map(KeyId).zip(&node.held);
+    let (key, _) = keys.max_by_key(|(_, held)| held.write)?;
+    let with_vector = |held: Held| Some((held.write?, moment.version_vector_text(held.version?)?));
+    let values = Moment::values_with_siblings(&node.held, &node.siblings, key);
+    let siblings: Vec<_> = values.filter_map(with_vector).collect();
+    if siblings.is_empty() || siblings.len() > SIBLINGS_MAX {
+        return None;
+    }
+    // With little space, the vectors are drawn without their values, in the order of the values on the cylinder.
+    let (mut full_lines, mut bare_lines, mut phrases) = (Vec::new(), Vec::new(), Vec::new());
+    for (write, vector) in siblings {
+        let value = Element::value(moment, write, ValueState::Present);
+        let write = moment.write_number(write);
+        phrases.push(tr!(context: "a write and its version vector", "{write} is {vector}"));
+        full_lines.push(vec![value, Element::Text(vector.clone())]);
+        bare_lines.push(vec![Element::Text(vector)]);
+    }
+    let mut note = Note::new("vector", Tone::Muted, &[]);
+    note.custom_layouts = vec![full_lines, bare_lines];
+    Some(note.indicator().aria(joined(&phrases, &with_comma)))
 }

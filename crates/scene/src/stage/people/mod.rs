@@ -1,83 +1,67 @@
-//! A client: a circle with a name, its screen, and what it is doing in words.
+//! Draws a client as a person: a circle with a name, and a screen that shows the client's last request.
+//!
+//! This file also describes in text what a client is doing.
 
 pub(super) mod screen;
-pub(super) mod stopwatch;
-pub(super) mod waits;
+mod stopwatch;
 pub(crate) mod wrong_read;
 
 use narration::Wording;
 use narration::quantity::listed;
 use narration::role_names::stage_name;
-use replication::primitives::ids::Place;
-use replication::promise::Violation;
+use replication::primitives::ids::{ClientId, Place, Position};
 use replication::run::ClientView;
 use replication::scenario::ReadPolicy;
 use replication::trace::{Action, Outcome};
-use run_index::{LastOp, Moment};
+use run_index::Moment;
 use text::tr;
 
-use super::Context;
+use super::ack_slots::AckSlots;
+use super::context::Context;
 use super::pen::{Pen, Style, classes};
 use super::picture::Actor;
 use super::replicas::spoken::with_comma;
-use crate::shapes::geometry::Point;
 use crate::shapes::glyphs;
 use crate::shapes::label::{Face, width};
-use waits::Wait;
 
-/// A client on the stage.
-pub(super) fn person(context: &Context<'_>, client: &ClientView) -> Actor {
+/// Draws a client with everything that has a fixed position around it.
+pub(super) fn draw(context: &Context<'_>, client: &ClientView) -> Actor {
     let Context { moment, layout, .. } = context;
-    let (m, number) = (&layout.sizes, usize::from(client.id.0));
-    let seat = layout.people[number];
+    let (sizes, index) = (&layout.sizes, usize::from(client.id.0));
+    let areas = layout.people[index];
     let name = moment.names.client(client.id);
-    let harm = context.last[number].and_then(|last| screen::harm(context, &last));
-    let is_bad = harm.is_some()
-        || (context.moment.display.verdicts && context.focus.clients.contains(&client.id));
-    let mut aria = with_comma(name, &doing(moment, client));
-
-    let mut pen = Pen::new(m);
-    let at = seat.body.centre();
+    let violation = context.last_requests[index].and_then(|last| context.violation_of(&last));
+    let is_in_violation = violation.is_some()
+        || (moment.display.verdicts && context.focus.clients.contains(&client.id));
     let is_idle = context.is_idle(Place::Client(client.id));
-    let r = seat.body.w * if is_idle { 0.37 } else { 0.5 };
-    draw_figure(&mut pen, at, r);
+
+    let mut pen = Pen::new(sizes);
+    let centre = areas.body.centre();
+    let radius = areas.body.w * if is_idle { 0.37 } else { 0.5 };
+    let (head, head_radius) = glyphs::head(centre, radius);
+    pen.circle("body", centre, radius);
+    pen.circle("person-mark", head, head_radius);
+    pen.path("person-mark", glyphs::shoulders(centre, radius));
     if is_idle {
-        pen.text(
-            Style(Face::Title, m.small, "name t-muted"),
-            seat.name,
-            seat.name_anchor(),
-            name,
-        );
+        let style = Style(Face::Title, sizes.small, "name t-muted");
+        pen.text(style, areas.name, areas.name_anchor(), name);
     } else {
-        pen.name(seat.name, seat.name_anchor(), name);
+        pen.name(areas.name, areas.name_anchor(), name);
     }
-    screen::draw(context, &mut pen, client, harm);
-    if let Some(mut wait) = Wait::of_writer(context, client.id) {
-        // The slots may use the room of a neighbour who has none.
-        let idle = moment
-            .clients()
-            .iter()
-            .filter(|other| Wait::of_writer(context, other.id).is_none());
-        let mut rooms = idle.map(|other| layout.people[usize::from(other.id.0)].wait);
-        let beside = rooms.find(|room| room.y == seat.wait.y && room.gap(seat.wait) < m.gap);
-        let mut room = seat.wait.joined(beside.unwrap_or(seat.wait));
-        if beside.is_some() {
-            wait.name_writer(name);
-        } else if seat.name.right() <= room.x + 0.5 && seat.name.y == room.y {
-            // In a crowded row, they follow the name, or they would seem to belong to the next person.
-            let end = seat.name.x + width(name, Face::Title, m.name) + 0.5 * m.gap;
-            room.x = end.min(room.x);
-        }
-        wait.draw(&mut pen, room, at.x);
-    }
-    if let Some(violation) = harm {
-        aria = with_broken_promise(&aria, violation);
+    screen::draw(context, &mut pen, client, violation);
+    draw_ack_slots(context, &mut pen, client.id, name);
+
+    let mut aria = with_comma(name, &doing(moment, client));
+    if let Some(violation) = violation {
+        let title = tr(violation.promise.title());
+        let more = tr!(", broken promise: {title}");
+        aria = tr!("{aria}{more}");
     }
     Actor {
         place: Place::Client(client.id),
         name: name.to_owned(),
-        class: classes("person", &[(is_bad, "bad"), (is_idle, "idle")]),
-        rect: seat.body,
+        class: classes("person", &[(is_in_violation, "bad"), (is_idle, "idle")]),
+        rect: areas.body,
         up: true,
         is_idle,
         shapes: pen.shapes,
@@ -85,66 +69,75 @@ pub(super) fn person(context: &Context<'_>, client: &ClientView) -> Actor {
     }
 }
 
-/// Draws a head and shoulders in a circle.
-pub(super) fn draw_figure(pen: &mut Pen<'_>, at: Point, r: f64) {
-    let (head, head_r) = glyphs::head(at, r);
-    pen.circle("body", at, r);
-    pen.circle("person-mark", head, head_r);
-    pen.path("person-mark", glyphs::shoulders(at, r));
+/// Draws the acknowledgements that a client's write waits for in a leaderless system.
+fn draw_ack_slots(context: &Context<'_>, pen: &mut Pen<'_>, client: ClientId, name: &str) {
+    let Some(mut slots) = AckSlots::of_writer(context, client) else {
+        return;
+    };
+    let (people, sizes) = (&context.layout.people, pen.sizes);
+    let areas = people[usize::from(client.0)];
+    // The slots may also use the area of a neighbour who has none.
+    let borrowed = context
+        .moment
+        .clients()
+        .iter()
+        .filter(|other| AckSlots::of_writer(context, other.id).is_none())
+        .map(|other| people[usize::from(other.id.0)].wait)
+        .find(|other| other.y == areas.wait.y && other.gap(areas.wait) < sizes.gap);
+    let mut rect = areas.wait.joined(borrowed.unwrap_or(areas.wait));
+    let is_right_of_name = areas.name.right() <= rect.x + 0.5 && areas.name.y == rect.y;
+    if borrowed.is_some() {
+        slots.name_writer(name);
+    } else if is_right_of_name {
+        // In a crowded row, the slots follow the name closely, or they would seem to belong to the next person.
+        let name_end = areas.name.x + width(name, Face::Title, sizes.name) + 0.5 * sizes.gap;
+        rect.x = name_end.min(rect.x);
+    }
+    slots.draw(pen, rect, areas.body.centre().x);
 }
 
-/// What a screen reader says of a victim.
-pub(super) fn with_broken_promise(aria: &str, violation: &Violation) -> String {
-    let more = tr!(
-        ", broken promise: {title}",
-        title = tr(violation.promise.title())
-    );
-    tr!("{aria}{more}")
+/// A client's session state as text: the replicas that it avoids, or its session token.
+pub(super) struct SessionText {
+    /// For a note, the longest first.
+    pub wordings: Vec<String>,
+    /// For screen readers.
+    pub aria: String,
 }
 
-/// What a client carries or avoids: texts for its note, the longest first, and the same as a phrase.
-pub(crate) fn aside(moment: &Moment<'_>, client: &ClientView) -> Option<(Vec<String>, String)> {
+pub(super) fn session_text(moment: &Moment<'_>, client: &ClientView) -> Option<SessionText> {
     if client.evicted != 0 {
-        let nodes = moment
+        let avoided = moment
             .replicas()
             .filter(|node| client.evicted & node.id.bit() != 0);
-        let names = Vec::from_iter(nodes.map(|node| stage_name(moment, node.id)));
+        let names = Vec::from_iter(avoided.map(|node| stage_name(moment, node.id)));
         let names = listed(&names);
-        return Some((
-            vec![
+        return Some(SessionText {
+            wordings: vec![
                 tr!("avoids {names}"),
                 tr!(context: "what a person does", "avoids").to_owned(),
             ],
-            tr!("does not read from {names}"),
-        ));
+            aria: tr!("does not read from {names}"),
+        });
     }
     if !matches!(moment.run.settings().reads, ReadPolicy::SessionToken { .. }) {
         return None;
     }
-    let tokens = client.tokens.iter().filter(|token| token.index > 0);
-    let tokens: Vec<String> = tokens
-        .map(|token| format!("({},{})", token.epoch, token.index))
-        .collect();
-    let newest = client.tokens.iter().max().filter(|token| token.index > 0)?;
-    let short = format!("({},{})", newest.epoch, newest.index);
-    let all = tokens.join(" ");
-    Some((
-        vec![tr!("token {all}"), tr!("token {short}"), short],
-        tr!("carries the token {all}"),
-    ))
+    let is_set = |token: &&Position| token.index > 0;
+    let token_text = |token: &Position| format!("({},{})", token.epoch, token.index);
+    let short = token_text(client.tokens.iter().max().filter(is_set)?);
+    let all = Vec::from_iter(client.tokens.iter().filter(is_set).map(token_text)).join(" ");
+    Some(SessionText {
+        wordings: vec![tr!("token {all}"), tr!("token {short}"), short],
+        aria: tr!("carries the token {all}"),
+    })
 }
 
-/// What a client is doing, or did last.
+/// A phrase for what a client is doing, or did last: "reads x", "saw 5".
 pub(crate) fn doing(moment: &Moment<'_>, client: &ClientView) -> String {
-    let Some(LastOp {
-        action,
-        outcome: ended,
-        ..
-    }) = moment.last_op(client.id)
-    else {
+    let Some(last) = moment.last_op(client.id) else {
         return tr!("has done nothing yet").to_owned();
     };
-    match (action, ended) {
+    match (last.action, last.outcome) {
         (Action::Write { write, .. }, None) => {
             tr!("waits for “done” for #{number}", number = write.0)
         }

@@ -1,4 +1,4 @@
-//! The price of a write, on the writer's screen: the time until "done", beside the time before the visitor's change.
+//! Draws a write's latency on the writer's screen. If the visitor has changed a setting, a bar compares it with the earlier latency.
 
 use narration::quantity::wait_words;
 use replication::trace::Outcome;
@@ -8,124 +8,82 @@ use text::tr;
 use crate::appearance::Appearance;
 use crate::shapes::geometry::{Rect, path};
 use crate::shapes::label::{Face, TextAnchor, width};
-use crate::stage::Context;
+use crate::stage::context::Context;
 use crate::stage::pen::{Pen, Style};
 
-/// Whether the wait is the point: if the options say so, or if the rule for "done" is all that a visitor chooses.
-pub(in crate::stage) fn is_wanted(moment: &Moment<'_>) -> bool {
+/// Whether the stopwatch is shown: if the options say so, or if the acknowledgement mode is the visitor's only setting.
+pub(super) fn is_shown(moment: &Moment<'_>) -> bool {
     moment.display.stopwatch || moment.run.scenario().knobs == ["/protocol/ack/mode"]
 }
 
-/// Draws it at the lower edge of `within`, and returns the room that is left above.
-pub(in crate::stage) fn draw(
+/// Draws the stopwatch at the lower edge of `within`, and returns the space that is left above.
+pub(super) fn draw(
     context: &Context<'_>,
     pen: &mut Pen<'_>,
     within: Rect,
     write: &RequestProgress,
 ) -> Rect {
-    let (moment, m) = (context.moment, pen.sizes);
-    let records = moment.run.records();
-    let start_us = records[write.invoked.index()].at.0;
-    let end = moment
-        .index
-        .requests
-        .get(write.op)
-        .and_then(|facts| facts.end);
-    let whole_us = end.map_or(moment.now_us, |end| end.at_us) - start_us;
-    let waited_us = moment.elapsed_us(start_us).min(whole_us);
+    let (moment, sizes) = (context.moment, pen.sizes);
+    let start_us = moment.run.records()[write.invoked.index()].at.0;
+    let request = moment.index.requests.get(write.op);
+    let end = request.and_then(|request| request.end);
+    let total_us = end.map_or(moment.now_us, |end| end.at_us) - start_us;
+    let waited_us = moment.elapsed_us(start_us).min(total_us);
 
-    let line = Rect {
-        y: within.bottom() - 1.1 * m.name,
-        h: 1.1 * m.name,
-        ..within
-    };
-    let bar = Rect {
-        y: line.y - 0.7 * m.gap,
-        h: 0.5 * m.gap,
-        ..within
-    };
-    let earlier = context
-        .earlier_wait
-        .filter(|earlier| earlier.op == write.op);
-    let anchor = if earlier.is_some() {
-        TextAnchor::End
-    } else {
-        TextAnchor::Middle
-    };
-    pen.text(
-        Style(Face::Title, m.name, "t-ink waited"),
-        line,
-        anchor,
-        &wait_words(waited_us),
-    );
+    let Rect { x, y, w, .. } = within;
+    let line = Rect::new(x, within.bottom() - 1.1 * sizes.name, w, 1.1 * sizes.name);
+    let bar = Rect::new(x, line.y - 0.7 * sizes.gap, w, 0.5 * sizes.gap);
+    let earlier = context.earlier_wait.filter(|wait| wait.op == write.op);
+    let anchor = earlier.map_or(TextAnchor::Middle, |_| TextAnchor::End);
+    let style = Style(Face::Title, sizes.name, "t-ink waited");
+    pen.text(style, line, anchor, &wait_words(waited_us));
 
     if let Some(earlier) = earlier {
-        let length = |us: u64| bar.w * us as f64 / whole_us.max(earlier.us).max(1) as f64;
-        let used = Rect {
+        let length = |us: u64| bar.w * us as f64 / total_us.max(earlier.us).max(1) as f64;
+        let elapsed = Rect {
             w: length(waited_us),
             ..bar
         };
         pen.rect("amount", bar, 0.5 * bar.h);
-        pen.rect(
-            &format!("elapsed {}", context.moment.hue_class(write.write())),
-            used,
-            0.5 * bar.h,
-        );
+        let class = format!("elapsed {}", moment.hue_class(write.write()));
+        pen.rect(&class, elapsed, 0.5 * bar.h);
         let tick = [bar.x + length(earlier.us), bar.y - 0.3 * bar.h, 1.6 * bar.h];
         pen.path("icon t-ink", path("M# #v#", &tick));
 
-        let room = line.w - width("000 ms", Face::Title, m.name) - 1.0;
+        let available_w = line.w - width("000 ms", Face::Title, sizes.name) - 1.0;
         let (name, value) = (earlier.name, wait_words(earlier.us));
-        let forms = [
+        let wordings = [
             tr!("{name}: {value}"),
             tr!(context: "the time before a change", "was {value}"),
             format!("({value})"),
         ];
-        if let Some(words) = forms
-            .iter()
-            .find(|words| width(words, Face::Plain, m.small) <= room)
-        {
-            pen.note("t-muted waited-before", line, TextAnchor::Start, words);
+        let fits = |text: &&String| width(text, Face::Plain, sizes.small) <= available_w;
+        if let Some(text) = wordings.iter().find(fits) {
+            pen.note("t-muted waited-before", line, TextAnchor::Start, text);
         }
     }
-    Rect {
-        h: bar.y - 0.4 * m.gap - within.y,
-        ..within
-    }
+    Rect::new(x, y, w, bar.y - 0.4 * sizes.gap - y)
 }
 
-/// In a replay, the price stays below the writer's next read. Returns the room that is left above.
-pub(in crate::stage) fn draw_below_read(
+/// Keeps the latency of the compared write on the screen, below the writer's next read. Returns the space that is left above,
+/// or `None` if nothing is drawn.
+pub(super) fn draw_below_read(
     context: &Context<'_>,
     pen: &mut Pen<'_>,
     within: Rect,
     read: &RequestProgress,
 ) -> Option<Rect> {
-    let (moment, m) = (context.moment, pen.sizes);
-    let write = moment.index.requests.get(context.earlier_wait?.op)?;
-    let previous = moment
-        .index
-        .requests
-        .newest_first(read.op.client, read.invoked.index())
-        .next()?;
-    let end = write
-        .end
-        .filter(|end| previous == write && matches!(end.outcome, Outcome::Written { .. }))?;
+    let (requests, font_size) = (&context.moment.index.requests, pen.sizes.small);
+    let write = requests.get(context.earlier_wait?.op)?;
+    let mut before_read = requests.newest_first(read.op.client, read.invoked.index());
+    let end = write.end?;
+    if before_read.next()? != write || !matches!(end.outcome, Outcome::Written { .. }) {
+        return None;
+    }
     let time = wait_words(end.at_us - write.start_us);
-    let h = 1.2 * m.small;
-    let line = Rect {
-        y: within.bottom() - h,
-        h,
-        ..within
-    };
-    pen.text(
-        Style(Face::Title, m.small, "t-ink waited"),
-        line,
-        TextAnchor::Middle,
-        &tr!("saved in {time}"),
-    );
-    Some(Rect {
-        h: within.h - h,
-        ..within
-    })
+    let h = 1.2 * font_size;
+    let line = Rect::new(within.x, within.bottom() - h, within.w, h);
+    let style = Style(Face::Title, font_size, "t-ink waited");
+    pen.text(style, line, TextAnchor::Middle, &tr!("saved in {time}"));
+    Some(Rect::new(within.x, within.y, within.w, within.h - h))
 }

@@ -1,23 +1,21 @@
-//! What makes a read wrong, in the terms of a person's screen.
+//! Classifies a read that violates a promise, so that a person's screen can show what makes it wrong.
 
-use narration::Wording;
 use replication::primitives::ids::{KeyId, OpId};
 use replication::promise::{Promise, Violation};
 use replication::trace::{Action, Kind};
 use run_index::Moment;
 
-use super::screen::{Shown, shown};
-use crate::appearance::Appearance;
+use crate::stage::coloured_value::ColouredValue;
 
 /// What was wrong with a read.
 pub(crate) enum WrongRead {
-    /// It misses this write of the reader's own.
-    OwnWrite(KeyId, Shown),
-    /// The reader had seen this newer value before.
-    WentBack(KeyId, Shown),
-    /// It shows a write to one key without the write to another key that came before.
+    /// Read your writes: the reader had written this value, and does not see it.
+    OwnWrite(KeyId, ColouredValue),
+    /// Monotonic reads: the reader had seen this newer value before.
+    WentBack(KeyId, ColouredValue),
+    /// Consistent prefix: the read shows a write to one key without an earlier write to another key.
     Gap { missing: KeyId, shown: KeyId },
-    /// It is too old in another way.
+    /// The value is too old in another way.
     Old(KeyId),
 }
 
@@ -32,50 +30,49 @@ impl WrongRead {
         }
     }
 
+    /// Classifies `read` by the evidence of its violation. `None` if the violation did not happen at a read.
     pub fn of(moment: &Moment<'_>, violation: &Violation, read: OpId) -> Option<WrongRead> {
         let Kind::Saw {
-            key, held: last, ..
+            key,
+            held: returned,
+            ..
         } = moment.record(violation.at)?.kind
         else {
             return None;
         };
-        let mut evidence = violation
-            .evidence
-            .iter()
-            .filter_map(|seq| moment.record(*seq));
-        let pictured = evidence.find_map(|record| match (violation.promise, record.kind) {
-            (
-                Promise::ReadYourWrites,
-                Kind::Invoked {
-                    op,
-                    action: Action::Write { write, .. },
-                },
-            ) if op.client == read.client => Some(WrongRead::OwnWrite(
-                key,
-                (moment.result_label(write), Some(moment.hue(write))),
-            )),
+        let explained_by = |kind: Kind| match (violation.promise, kind) {
+            (Promise::ReadYourWrites, Kind::Invoked { op, action })
+                if op.client == read.client
+                    && let Action::Write { write, .. } = action =>
+            {
+                let written = ColouredValue::of_write(moment, write);
+                Some(WrongRead::OwnWrite(key, written))
+            }
             (Promise::MonotonicReads, Kind::Saw { op, held, .. }) if op != read => {
-                Some(WrongRead::WentBack(key, shown(moment, key, held)))
+                let seen_before = ColouredValue::of_answer(moment, key, held);
+                Some(WrongRead::WentBack(key, seen_before))
             }
             (
                 Promise::ConsistentPrefix,
                 Kind::Saw {
                     op,
-                    key: other,
+                    key: other_key,
                     held,
                     ..
                 },
-            ) if op == read && other != key => {
-                // The proof has the write that was shown, and every write before it has a lower number.
-                let (missing, shown) = if held.write < last.write {
-                    (other, key)
+            ) if op == read && other_key != key => {
+                // The write that was shown has a higher number than every write before it. No write at all is the lowest.
+                let (missing, shown) = if held.write < returned.write {
+                    (other_key, key)
                 } else {
-                    (key, other)
+                    (key, other_key)
                 };
                 Some(WrongRead::Gap { missing, shown })
             }
             _ => None,
-        });
-        pictured.or(Some(WrongRead::Old(key)))
+        };
+        let mut evidence = violation.evidence.iter();
+        let specific = evidence.find_map(|seq| explained_by(moment.record(*seq)?.kind));
+        specific.or(Some(WrongRead::Old(key)))
     }
 }

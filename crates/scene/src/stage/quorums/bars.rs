@@ -1,208 +1,185 @@
-//! An [`Inequality`] as a picture: two bars along a ruler of N cells, from opposite ends. That is the worst case, so they
-//! overlap only if the two quorums always do.
+//! Draws the quorum [`Inequality`], such as W + R > N, as two bars along a ruler of N cells.
+//!
+//! The bars start from opposite ends. That is the worst case, so they overlap only if the two quorums always do.
 
 use text::tr;
 
-use super::inequality::{Inequality, Other, QuorumSize};
-use super::write_class;
+use super::Colours;
+use super::inequality::{Inequality, QuorumSize, SecondQuorum};
 use crate::shapes::geometry::{Rect, path};
 use crate::shapes::label::{Face, TextAnchor, width};
-use crate::stage::Context;
+use crate::stage::context::Context;
 use crate::stage::pen::{Pen, Style};
 
 /// The bar of one quorum.
 struct Bar {
     size: QuorumSize,
     is_read: bool,
-    /// The classes of the bar, and of the words on it.
-    classes: (String, String),
+    colours: Colours,
 }
 
-/// Draws the bars and their verdict, if the stage has room for them.
+/// Draws a card with the bars, the inequality and its meaning, if the layout has space for it.
 pub(in crate::stage) fn draw(context: &Context<'_>, pen: &mut Pen<'_>) {
-    let (layout, m) = (context.layout, pen.sizes);
-    if layout.bars.h == 0.0 {
+    let (card, sizes) = (context.layout.bars, pen.sizes);
+    if card.h == 0.0 {
         return;
     }
-    pen.rect("quorum-card", layout.bars, m.gap);
-    let mut bars = layout.bars.inset(m.gap, 0.5 * m.gap);
-    let [sum_at, verdict_at] = if layout.bars.w >= m.bars_beside_w().min(30.0 * m.small) {
+    pen.rect("quorum-card", card, sizes.gap);
+    let mut bars = card.inset(sizes.gap, 0.5 * sizes.gap);
+    // A wide card has two lines of text beside the bars, and a narrow one has one line above them.
+    let text_lines = if card.w >= sizes.bars_beside_w().min(30.0 * sizes.small) {
+        let text_w = 17.5 * sizes.small;
+        let available_w = bars.w - text_w - 2.0 * sizes.gap;
         // Bars as wide as the stage would seem to point at the replicas below them.
-        let w = 17.5 * m.small;
-        let room = bars.w - w - 2.0 * m.gap;
-        bars.w = room.min(15.0 * m.small);
-        bars.x += 0.5 * (room - bars.w);
-        let both = Rect::new(
-            bars.right() + 2.0 * m.gap,
-            bars.centre().y - 1.1 * m.line,
-            w,
-            2.2 * m.line,
+        bars.w = available_w.min(15.0 * sizes.small);
+        bars.x += 0.5 * (available_w - bars.w);
+        let (x, y) = (
+            bars.right() + 2.0 * sizes.gap,
+            bars.centre().y - 1.1 * sizes.line,
         );
-        [0, 1].map(|row| both.cell(1, 2, row))
+        let text_area = Rect::new(x, y, text_w, 2.2 * sizes.line);
+        [0, 1].map(|row| text_area.cell(1, 2, row))
     } else {
-        let line = Rect {
-            y: bars.y - 0.3 * m.gap,
-            h: m.line,
-            ..bars
-        };
+        let line = Rect::new(bars.x, bars.y - 0.3 * sizes.gap, bars.w, sizes.line);
         (bars.y, bars.h) = (bars.y + line.h, bars.h - line.h);
         [line, line]
     };
-    let inequality = Inequality::on_stage(context);
+    let inequality = Inequality::at_cursor(context);
     draw_bars(context, pen, bars, &inequality);
     if context.moment.display.verdicts {
-        let (tone, sum, verdict) = inequality.verdict();
-        let sum_w = pen.text(
-            Style(Face::Title, m.name, &format!("quorum-sum {tone}")),
-            sum_at,
-            TextAnchor::Start,
-            sum,
-        );
-        let after = |at: Rect, taken: f64| Rect {
-            x: at.x + taken + m.gap,
-            w: at.w - taken - m.gap,
-            ..at
-        };
-        let (numbers, mut rest) = (format!("({})", inequality.numbers()), after(sum_at, sum_w));
-        let is_one_line = sum_at == verdict_at;
-        let numbers_w = width(&numbers, Face::Plain, m.small);
-        // On one line, the verdict comes first, because the bars have W and R too.
-        let verdict_w = if is_one_line {
-            m.gap + width(&verdict, Face::Plain, m.small)
-        } else {
-            0.0
-        };
-        if numbers_w + verdict_w <= rest.w {
-            pen.note(
-                &format!("quorum-numbers {tone}"),
-                rest,
-                TextAnchor::Start,
-                &numbers,
-            );
-            rest = after(rest, numbers_w);
-        }
-        let verdict_at = if is_one_line { rest } else { verdict_at };
-        pen.note(
-            &format!("quorum-verdict {tone}"),
-            verdict_at,
-            TextAnchor::Start,
-            &verdict,
-        );
+        draw_verdict(pen, text_lines, &inequality);
     }
 }
 
-fn draw_bars(context: &Context<'_>, pen: &mut Pen<'_>, at: Rect, inequality: &Inequality) {
-    let (w, other, n) = (
-        inequality.write.copies,
-        inequality.other_copies(),
-        inequality.n,
-    );
-    let (m, step) = (pen.sizes, at.w / f64::from(n));
-    let cells = |from: u8, count: u8| Rect {
-        x: at.x + f64::from(from) * step,
-        w: f64::from(count) * step,
-        ..at
+/// Draws the formula, its numbers if they fit, and its meaning. The two lines may be the same one.
+fn draw_verdict(pen: &mut Pen<'_>, [first, second]: [Rect; 2], inequality: &Inequality) {
+    let (sizes, verdict) = (pen.sizes, inequality.verdict());
+    let (tone, is_one_line) = (verdict.tone, first == second);
+    let after = |line: Rect, used_w: f64| Rect {
+        x: line.x + used_w + sizes.gap,
+        w: line.w - used_w - sizes.gap,
+        ..line
     };
-    match inequality.shared() {
-        _ if inequality.caveat.is_some() || other == 0 || !context.moment.display.verdicts => {}
+    let style = Style(Face::Title, sizes.name, &format!("quorum-sum {tone}"));
+    let formula_w = pen.text(style, first, TextAnchor::Start, verdict.formula);
+    let mut rest = after(first, formula_w);
+    let numbers = format!("({})", inequality.numbers());
+    let numbers_w = width(&numbers, Face::Plain, sizes.small);
+    // On one line, the meaning has priority over the numbers, because the bars show W and R too.
+    let meaning_w = if is_one_line {
+        sizes.gap + width(&verdict.meaning, Face::Plain, sizes.small)
+    } else {
+        0.0
+    };
+    if numbers_w + meaning_w <= rest.w {
+        let class = format!("quorum-numbers {tone}");
+        pen.note(&class, rest, TextAnchor::Start, &numbers);
+        rest = after(rest, numbers_w);
+    }
+    let line = if is_one_line { rest } else { second };
+    let class = format!("quorum-verdict {tone}");
+    pen.note(&class, line, TextAnchor::Start, &verdict.meaning);
+}
+
+/// Draws the overlap or the gap between the quorums, the ruler, and the bars above and below it.
+fn draw_bars(context: &Context<'_>, pen: &mut Pen<'_>, area: Rect, inequality: &Inequality) {
+    let (moment, quorums, sizes) = (context.moment, &context.quorums, pen.sizes);
+    let (n, write_size, second_size) = (
+        inequality.n,
+        inequality.write.replicas,
+        inequality.second_size(),
+    );
+    let cell_w = area.w / f64::from(n);
+    let cells = |first: u8, count: u8| Rect {
+        x: area.x + f64::from(first) * cell_w,
+        w: f64::from(count) * cell_w,
+        ..area
+    };
+    match inequality.overlap() {
+        _ if inequality.caveat.is_some() || second_size == 0 || !moment.display.verdicts => {}
         0 => {
-            let x = cells(w, n - w - other).centre().x;
-            pen.path("quorum-gap", path("M# #v#", &[x, at.y, at.h]));
+            let x = cells(write_size, n - write_size - second_size).centre().x;
+            pen.path("quorum-gap", path("M# #v#", &[x, area.y, area.h]));
         }
-        shared => pen.rect(
-            "quorum-shared",
-            cells(n - other, shared).inset(0.0, -0.3 * m.gap),
-            0.6 * m.gap,
-        ),
+        overlap => {
+            let rect = cells(n - second_size, overlap).inset(0.0, -0.3 * sizes.gap);
+            pen.rect("quorum-shared", rect, 0.6 * sizes.gap);
+        }
     }
 
-    // Ticks, and no cylinders: the cells count copies, and must not be taken for the replicas below them.
-    let (y, h) = (at.centre().y, 0.4 * (at.h - 2.0 * m.line));
+    // Ticks, and no cylinders: the cells count replicas, and must not be taken for the particular ones below them.
+    let (y, h) = (area.centre().y, 0.4 * (area.h - 2.0 * sizes.line));
     for cell in 0..n {
         let Rect { x, w, .. } = cells(cell, 1);
-        pen.path(
-            "quorum-cell",
-            path(
-                "M# #v#m0 #h#m0 #v#",
-                &[x, y - 0.5 * h, h, -0.5 * h, w, -0.5 * h, h],
-            ),
-        );
+        let numbers = [x, y - 0.5 * h, h, -0.5 * h, w, -0.5 * h, h];
+        pen.path("quorum-cell", path("M# #v#m0 #h#m0 #v#", &numbers));
     }
-    let write = Bar {
-        size: inequality.write,
+    let write_bar = |size, request| Bar {
+        size,
         is_read: false,
-        classes: context.quorums.write_class(context.moment),
+        colours: Colours::of_write(moment, request),
     };
-    let (first, second) = match inequality.other {
-        Other::Read(size) => {
-            let classes = ("by-r".to_owned(), "on-quorum".to_owned());
-            (
-                write,
-                Some(Bar {
-                    size,
-                    is_read: true,
-                    classes,
-                }),
-            )
-        }
+    let read_bar = |size| Bar {
+        size,
+        is_read: true,
+        colours: Colours::READ,
+    };
+    let write = write_bar(inequality.write, quorums.last_write);
+    let (upper, lower) = match inequality.second {
+        SecondQuorum::Read(size) => (write, Some(read_bar(size))),
         // The earlier write comes first.
-        Other::Write(size) => {
-            let classes = write_class(context.moment, context.quorums.rival);
-            (
-                Bar {
-                    size,
-                    is_read: false,
-                    classes,
-                },
-                Some(write),
-            )
-        }
-        Other::Nothing => (write, None),
+        SecondQuorum::Write(size) => (write_bar(size, quorums.rival), Some(write)),
+        SecondQuorum::Absent => (write, None),
     };
-    let row = |y| Rect { y, h: m.line, ..at };
-    first.draw(pen, row(at.y), step, TextAnchor::Start);
-    if let Some(second) = second {
-        second.draw(pen, row(at.bottom() - m.line), step, TextAnchor::End);
+    let row = |y| Rect::new(area.x, y, area.w, sizes.line);
+    upper.draw(pen, row(area.y), cell_w, TextAnchor::Start);
+    if let Some(lower) = lower {
+        lower.draw(
+            pen,
+            row(area.bottom() - sizes.line),
+            cell_w,
+            TextAnchor::End,
+        );
     }
 }
 
 impl Bar {
-    /// Draws it at one end of a row, whose cells are `step` wide.
-    fn draw(&self, pen: &mut Pen<'_>, row: Rect, step: f64, anchor: TextAnchor) {
-        let (m, (side, ink)) = (pen.sizes, &self.classes);
-        let w = f64::from(self.size.copies) * step;
+    /// Draws the bar at the end of `row` that `anchor` names.
+    fn draw(&self, pen: &mut Pen<'_>, row: Rect, cell_w: f64, anchor: TextAnchor) {
+        let (sizes, Colours { fill: side, text }) = (pen.sizes, &self.colours);
+        let w = f64::from(self.size.replicas) * cell_w;
         let (x, rest_x) = match anchor {
             TextAnchor::Start => (row.x, row.x + w),
             _ => (row.right() - w, row.x),
         };
-        let bar = Rect { x, w, ..row }.inset(0.4 * m.gap, 0.0);
+        let bar = Rect { x, w, ..row }.inset(0.4 * sizes.gap, 0.0);
         pen.rect(&format!("quorum-bar {side}"), bar, 0.3 * bar.h);
-        let inside = bar.inset(0.4 * m.small, 0.0);
-        let fits = |label: &str, room: Rect| width(label, Face::Title, m.small) <= room.w;
+        let inside = bar.inset(0.4 * sizes.small, 0.0);
+        let fits = |label: &str, rect: Rect| width(label, Face::Title, sizes.small) <= rect.w;
         let labels = self.labels();
         if let Some(label) = labels.iter().find(|label| fits(label, inside)) {
-            pen.text(Style(Face::Title, m.small, ink), inside, anchor, label);
+            pen.text(Style(Face::Title, sizes.small, text), inside, anchor, label);
         }
-        // Otherwise the number would seem to contradict the setting.
-        let rest = Rect {
-            x: rest_x,
-            w: row.w - w,
-            ..row
-        };
-        let own = if self.is_read {
+        // A size that overrides the setting must say so, or it would seem to contradict the setting.
+        let rest = Rect::new(rest_x, row.y, row.w - w, row.h);
+        let remark = if self.is_read {
             tr!("this read")
         } else {
             tr!("this write")
         };
-        if self.size.is_own && !fits(&labels[0], inside) && fits(own, rest) {
-            pen.note("t-muted", rest, anchor, own);
+        if self.size.is_override && !fits(&labels[0], inside) && fits(remark, rest) {
+            pen.note("t-muted", rest, anchor, remark);
         }
     }
 
-    /// What it may say, the fullest first.
+    /// The possible labels, the longest first.
     fn labels(&self) -> [String; 3] {
-        let (w, r) = (self.size.copies, self.size.copies);
-        let (full, letter) = match (self.is_read, self.size.is_own) {
+        let QuorumSize {
+            replicas,
+            is_override,
+        } = self.size;
+        let (w, r) = (replicas, replicas);
+        let (full, letter) = match (self.is_read, is_override) {
             (false, false) => (tr!("Write W = {w}"), "W"),
             (false, true) => (tr!("This write: W = {w}"), "W"),
             (true, false) => (tr!("Read R = {r}"), "R"),

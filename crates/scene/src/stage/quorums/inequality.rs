@@ -1,4 +1,4 @@
-//! Which quorums have to overlap at the cursor, whether they do, and what that promises.
+//! The quorum inequality at the cursor, such as W + R > N: which quorums have to overlap, whether they do, and what that means.
 
 use replication::primitives::ids::{KeyId, NodeId, OpId, Place};
 use replication::scenario::{
@@ -8,251 +8,223 @@ use replication::trace::{Kind, Outcome};
 use run_index::{Moment, RequestProgress};
 use text::{tr, trn};
 
-use crate::stage::Context;
-use crate::stage::people::screen;
-use crate::stage::replicas::changed::has_lost;
+use crate::stage::context::Context;
+use crate::stage::context::replica_changes::has_lost_write;
 
-/// A write's quorum, what it is compared with, and the number of copies.
+/// A write quorum, the quorum that it has to overlap, and the number of replicas.
 #[derive(Clone, Copy)]
-pub(in crate::stage) struct Inequality {
+pub(super) struct Inequality {
     pub write: QuorumSize,
-    pub other: Other,
+    pub second: SecondQuorum,
     pub n: u8,
-    /// Why it decides nothing here, if it does not.
+    /// Why the overlap guarantees nothing here, if so.
     pub caveat: Option<&'static str>,
 }
 
 /// A W or an R.
 #[derive(Clone, Copy)]
-pub(in crate::stage) struct QuorumSize {
-    pub copies: u8,
+pub(super) struct QuorumSize {
+    pub replicas: u8,
     /// Whether a request has chosen another size than the settings.
-    pub is_own: bool,
+    pub is_override: bool,
 }
 
-/// What a write's quorum has to overlap.
+/// What a write quorum has to overlap.
 #[derive(Clone, Copy)]
-pub(in crate::stage) enum Other {
-    /// The quorum of a read.
+pub(super) enum SecondQuorum {
     Read(QuorumSize),
-    /// The quorum of another write.
+    /// The quorum of an earlier write.
     Write(QuorumSize),
-    /// Nothing, because nobody reads.
-    Nothing,
+    /// Nobody reads in this run.
+    Absent,
+}
+
+/// An [`Inequality`] as text.
+pub(super) struct Verdict {
+    /// The CSS class of its colour.
+    pub tone: &'static str,
+    /// "W + R > N".
+    pub formula: &'static str,
+    /// "at least 1 copy is in both".
+    pub meaning: String,
 }
 
 impl Inequality {
-    /// W + R > N for the settings.
-    pub fn of_settings(moment: &Moment<'_>) -> Inequality {
+    /// The inequality of the highlighted requests. The settings stand in for a request that has not begun.
+    pub fn at_cursor(context: &Context<'_>) -> Inequality {
+        let (moment, quorums) = (context.moment, &context.quorums);
         let settings = moment.run.settings();
-        let caveat = if settings.sloppy {
-            Some(tr!("no promise: the quorum is sloppy"))
-        } else if [settings.write_quorum, settings.read_quorum] != [QuorumScope::All; 2] {
-            Some(tr!("but quorums count by region"))
+        let write_size =
+            |request| QuorumSize::new(moment, settings.write_quorum, settings.w, request);
+        let second = if quorums.rival.is_some() {
+            SecondQuorum::Write(write_size(quorums.rival))
+        } else if has_reads(moment.run.scenario()) {
+            let size = QuorumSize::new(moment, settings.read_quorum, settings.r, quorums.read);
+            SecondQuorum::Read(size)
         } else {
-            None
+            SecondQuorum::Absent
         };
-        let size = |scope, usual| QuorumSize {
-            copies: Quorum::new(scope, usual, KeyId(0), NodeId(0), moment.structure)
-                .need()
-                .min(moment.structure.copies),
-            is_own: false,
-        };
-        Inequality {
-            write: size(settings.write_quorum, settings.w),
-            other: Other::Read(size(settings.read_quorum, settings.r)),
+        let mut inequality = Inequality {
+            write: write_size(quorums.last_write),
+            second,
             n: moment.structure.copies,
-            caveat,
-        }
-    }
-
-    /// That of the operations whose quorums are on the stage. The settings stand in for one that has not begun.
-    pub fn on_stage(context: &Context<'_>) -> Inequality {
-        let Context {
-            moment, quorums, ..
-        } = context;
-        let usual = Inequality::of_settings(moment);
-        let other = match usual.other {
-            _ if quorums.rival.is_some() => Other::Write(usual.write.of(moment, quorums.rival)),
-            Other::Read(size) if has_reads(moment) => Other::Read(size.of(moment, quorums.read)),
-            _ => Other::Nothing,
+            caveat: None,
         };
-        let mut it = Inequality {
-            write: usual.write.of(moment, quorums.last_write),
-            other,
-            ..usual
+        if settings.sloppy {
+            inequality.caveat = Some(tr!("no promise: the quorum is sloppy"));
+        } else if [settings.write_quorum, settings.read_quorum] != [QuorumScope::All; 2] {
+            inequality.caveat = Some(tr!("but quorums count by region"));
+        } else if inequality.overlap() > 0 || inequality.write.replicas == inequality.n {
+            inequality.caveat = why_overlap_fails(context);
+        }
+        inequality
+    }
+
+    /// How many replicas the second quorum has.
+    pub fn second_size(&self) -> u8 {
+        match self.second {
+            SecondQuorum::Read(size) | SecondQuorum::Write(size) => size.replicas,
+            SecondQuorum::Absent => 0,
+        }
+    }
+
+    /// The minimum number of replicas that are in both quorums.
+    pub fn overlap(&self) -> u8 {
+        (self.write.replicas + self.second_size()).saturating_sub(self.n)
+    }
+
+    /// Whether two writes with the same W are compared, for which textbooks have a shorter formula.
+    fn has_equal_writes(&self) -> bool {
+        matches!(self.second, SecondQuorum::Write(size) if size.replicas == self.write.replicas)
+    }
+
+    pub fn verdict(&self) -> Verdict {
+        let (count, missed) = (self.overlap(), self.n - self.write.replicas);
+        let (holds, if_holds, if_not) = match self.second {
+            SecondQuorum::Read(_) => (count > 0, "W + R > N", "W + R ≤ N"),
+            _ if self.has_equal_writes() => (count > 0, "W > N / 2", "W ≤ N / 2"),
+            SecondQuorum::Write(_) => (count > 0, "W + W > N", "W + W ≤ N"),
+            SecondQuorum::Absent => (missed == 0, "W = N", "W < N"),
         };
-        if it.shared() > 0 || it.write.copies == it.n {
-            it.caveat = it.caveat.or_else(|| exception(context));
-        }
-        it
-    }
-
-    /// How many copies the second quorum has.
-    pub fn other_copies(&self) -> u8 {
-        match self.other {
-            Other::Read(size) | Other::Write(size) => size.copies,
-            Other::Nothing => 0,
-        }
-    }
-
-    /// How many copies are in both quorums at least.
-    pub fn shared(&self) -> u8 {
-        (self.write.copies + self.other_copies()).saturating_sub(self.n)
-    }
-
-    /// Whether it compares two writes with the same W, for which textbooks have a shorter form.
-    fn has_one_w(&self) -> bool {
-        matches!(self.other, Other::Write(size) if size.copies == self.write.copies)
-    }
-
-    /// The class of its colour, the inequality, and what that means.
-    pub fn verdict(&self) -> (&'static str, &'static str, String) {
-        let (count, missed) = (self.shared(), self.n - self.write.copies);
-        let (tone, sum, meaning) = match self.other {
-            Other::Read(_) if count == 0 => (
-                "t-warn",
-                "W + R ≤ N",
-                tr!("at worst, no copy is in both").to_owned(),
+        let meaning = match self.second {
+            SecondQuorum::Read(_) if !holds => tr!("at worst, no copy is in both").to_owned(),
+            SecondQuorum::Read(_) => trn!(
+                count,
+                "at least {count} copy is in both",
+                "at least {count} copies are in both"
             ),
-            Other::Read(_) => (
-                "t-ok",
-                "W + R > N",
-                trn!(
-                    count,
-                    "at least {count} copy is in both",
-                    "at least {count} copies are in both"
-                ),
+            SecondQuorum::Write(_) if !holds => tr!("at worst, no copy gets both").to_owned(),
+            SecondQuorum::Write(_) => trn!(
+                count,
+                "at least {count} copy gets both",
+                "at least {count} copies get both"
             ),
-            Other::Write(_) if count == 0 => (
-                "t-warn",
-                if self.has_one_w() {
-                    "W ≤ N / 2"
-                } else {
-                    "W + W ≤ N"
-                },
-                tr!("at worst, no copy gets both").to_owned(),
-            ),
-            Other::Write(_) => (
-                "t-ok",
-                if self.has_one_w() {
-                    "W > N / 2"
-                } else {
-                    "W + W > N"
-                },
-                trn!(
-                    count,
-                    "at least {count} copy gets both",
-                    "at least {count} copies get both"
-                ),
-            ),
-            Other::Nothing if missed == 0 => (
-                "t-ok",
-                "W = N",
-                tr!("“done” waits for every copy").to_owned(),
-            ),
-            Other::Nothing => (
-                "t-warn",
-                "W < N",
-                trn!(
-                    missed,
-                    "{missed} copy can miss a write",
-                    "{missed} copies can miss a write"
-                ),
+            SecondQuorum::Absent if holds => tr!("“done” waits for every copy").to_owned(),
+            SecondQuorum::Absent => trn!(
+                missed,
+                "{missed} copy can miss a write",
+                "{missed} copies can miss a write"
             ),
         };
-        match self.caveat {
-            Some(caveat) => ("t-muted", sum, caveat.to_owned()),
-            None => (tone, sum, meaning),
+        let (tone, meaning) = match self.caveat {
+            Some(caveat) => ("t-muted", caveat.to_owned()),
+            None if holds => ("t-ok", meaning),
+            None => ("t-warn", meaning),
+        };
+        Verdict {
+            tone,
+            formula: if holds { if_holds } else { if_not },
+            meaning,
         }
     }
 
-    /// The inequality with its numbers: "2 + 2 > 3".
+    /// The formula with its numbers: "2 + 2 > 3".
     pub fn numbers(&self) -> String {
-        let (w, other, n) = (self.write.copies, self.other_copies(), self.n);
-        let sign = if self.shared() == 0 { '≤' } else { '>' };
-        match self.other {
-            Other::Nothing if w == n => format!("{w} = {n}"),
-            Other::Nothing => format!("{w} < {n}"),
-            _ if self.has_one_w() => format!("{w} {sign} {n} / 2"),
+        let (w, other, n) = (self.write.replicas, self.second_size(), self.n);
+        let sign = if self.overlap() == 0 { '≤' } else { '>' };
+        match self.second {
+            SecondQuorum::Absent if w == n => format!("{w} = {n}"),
+            SecondQuorum::Absent => format!("{w} < {n}"),
+            _ if self.has_equal_writes() => format!("{w} {sign} {n} / 2"),
             // The earlier write comes first, as its bar does.
-            Other::Write(_) => format!("{other} + {w} {sign} {n}"),
-            Other::Read(_) => format!("{w} + {other} {sign} {n}"),
+            SecondQuorum::Write(_) => format!("{other} + {w} {sign} {n}"),
+            SecondQuorum::Read(_) => format!("{w} + {other} {sign} {n}"),
         }
     }
 }
 
 impl QuorumSize {
-    /// That of a request, where `self` is that of the settings. After a change of the settings, only a new request counts.
-    fn of(self, moment: &Moment<'_>, request: Option<RequestProgress>) -> QuorumSize {
-        let changed = moment.last_state_change(|kind| matches!(kind, Kind::Changed { .. }));
-        let request = request.filter(|it| changed.is_none_or(|changed| changed.seq < it.invoked));
-        // The scenario knows it before the request has reached its coordinator, and after a failure.
-        let own = request.and_then(|it| act(moment.run.scenario(), it.op)?.quorum);
-        let copies = own
-            .or(request.and_then(|it| it.need))
-            .map_or(self.copies, |copies| copies.min(moment.structure.copies));
+    /// The size that `request` uses, or else that of the settings. A request from before a change of the settings is ignored.
+    fn new(
+        moment: &Moment<'_>,
+        scope: QuorumScope,
+        setting: u8,
+        request: Option<RequestProgress>,
+    ) -> QuorumSize {
+        let n = moment.structure.copies;
+        let quorum = Quorum::new(scope, setting, KeyId(0), NodeId(0), moment.structure);
+        let default = quorum.need().min(n);
+        let change = moment.last_state_change(|kind| matches!(kind, Kind::Changed { .. }));
+        let replicas = request
+            .filter(|request| change.is_none_or(|change| change.seq < request.invoked))
+            .and_then(|request| {
+                // The scenario knows the size before the request has reached its coordinator, and after a failure.
+                let planned = planned_act(moment.run.scenario(), request.op);
+                planned.and_then(|act| act.quorum).or(request.need)
+            })
+            .map_or(default, |size| size.min(n));
         QuorumSize {
-            copies,
-            is_own: copies != self.copies,
+            replicas,
+            is_override: replicas != default,
         }
     }
 }
 
-/// What the scenario says of an operation, unless that is a random one.
-fn act(scenario: &Scenario, op: OpId) -> Option<&Act> {
-    let Some(number) = op.number.checked_sub(OpId::SCRIPTED) else {
+/// The scenario's definition of an operation. `None` for a random one.
+fn planned_act(scenario: &Scenario, op: OpId) -> Option<&Act> {
+    let Some(script_index) = op.number.checked_sub(OpId::SCRIPTED) else {
         return match &scenario.clients[usize::from(op.client.0)].does {
             Does::Steps(steps) => Some(&steps.get(op.number as usize)?.act),
             Does::Random { .. } => None,
         };
     };
-    let mut acts = scenario
-        .script
-        .iter()
-        .filter_map(|entry| match &entry.does {
-            Intervention::Do { client, act } if *client == op.client => Some(act),
-            _ => None,
-        });
-    acts.nth(number as usize)
+    let script = scenario.script.iter();
+    let mut acts = script.filter_map(|entry| match &entry.does {
+        Intervention::Do { client, act } if *client == op.client => Some(act),
+        _ => None,
+    });
+    acts.nth(script_index as usize)
 }
 
-/// Whether anybody reads in this run, or may.
-fn has_reads(moment: &Moment<'_>) -> bool {
-    let scenario = moment.run.scenario();
+/// Whether anybody reads in this scenario, or may.
+fn has_reads(scenario: &Scenario) -> bool {
     let is_read = |act: &Act| matches!(act.deed, ClientOperation::Read(_));
     let is_planned = scenario.clients.iter().any(|client| match &client.does {
         Does::Steps(steps) => steps.iter().any(|step| is_read(&step.act)),
         Does::Random { .. } => true,
     });
     let mut script = scenario.script.iter();
-    is_planned || script.any(|it| matches!(&it.does, Intervention::Do { act, .. } if is_read(act)))
+    is_planned
+        || script.any(|entry| matches!(&entry.does, Intervention::Do { act, .. } if is_read(act)))
 }
 
-/// Why the overlap does not protect the operations on the stage, if it does not.
-fn exception(context: &Context<'_>) -> Option<&'static str> {
-    let Context {
-        moment, quorums, ..
-    } = context;
+/// Why the overlap does not protect the highlighted requests, if it does not.
+fn why_overlap_fails(context: &Context<'_>) -> Option<&'static str> {
+    let (moment, quorums) = (context.moment, &context.quorums);
     let write = quorums.last_write?;
-    let is_lost = |it: &RequestProgress| screen::harm(context, it).is_some();
-    if is_lost(&write) || quorums.rival.as_ref().is_some_and(is_lost) {
+    let is_victim = |request: &RequestProgress| context.violation_of(request).is_some();
+    if is_victim(&write) || quorums.rival.as_ref().is_some_and(is_victim) {
         return Some(tr!("but a write is lost"));
     }
     let read = quorums.read?;
-    let end = moment
-        .index
-        .requests
-        .get(write.op)?
-        .end_within(read.invoked.index());
-    if !end.is_some_and(|end| matches!(end.outcome, Outcome::Written { .. })) {
+    let request = moment.index.requests.get(write.op)?;
+    let end_before_read = request.end_within(read.invoked.index());
+    if !end_before_read.is_some_and(|end| matches!(end.outcome, Outcome::Written { .. })) {
         return quorums.write.map(|_| tr!("but the write was not “done”"));
     }
-    let id = write.write()?;
-    let mut counted = moment
-        .replicas()
-        .filter(|it| write.heard.contains(Place::Node(it.id)));
-    (screen::harm(context, &read).is_some()
-        && counted.any(|it| has_lost(moment, &write, it.id, id)))
-    .then(|| tr!("but a copy has lost the write"))
+    let write_id = write.write()?;
+    let replicas = moment.replicas().map(|node| node.id);
+    let mut acked = replicas.filter(|node| write.heard.contains(Place::Node(*node)));
+    (is_victim(&read) && acked.any(|node| has_lost_write(moment, &write, node, write_id)))
+        .then(|| tr!("but a copy has lost the write"))
 }

@@ -1,4 +1,6 @@
-//! The cells of a copy: the last entries of its log, or the last writes. They are drawn if a story argues from them.
+//! Draws the end of a replica's log as a row of cells, one for each entry. Without logs, the cells show the last writes.
+//!
+//! Cells are drawn only if the scenario's explanation needs them.
 
 use replication::primitives::ids::{Change, PartitionId, Position, WriteId};
 use replication::run::NodeView;
@@ -10,14 +12,18 @@ use crate::shapes::geometry::Rect;
 use crate::shapes::glyphs;
 use crate::shapes::label::TextAnchor;
 use crate::shapes::tone::Hue;
+use crate::stage::layout::Layout;
 use crate::stage::pen::Pen;
 
-/// The most cells in a row.
-pub(in crate::stage) const COLUMNS: usize = 5;
+/// The maximum number of cells in a row.
+const COLUMNS: usize = 5;
+
+/// The cells of one log. `None` leaves a column empty.
+pub(super) type Row = Vec<Option<Cell>>;
 
 /// An entry of a log, or a write.
-pub(in crate::stage) struct Cell {
-    pub state: CellState,
+pub(super) struct Cell {
+    state: CellState,
     hue: Option<Hue>,
     /// The number of the write or, once a leader has failed, the epoch of the entry: "e2".
     label: String,
@@ -41,7 +47,7 @@ pub enum CellState {
 }
 
 impl CellState {
-    /// Its class in style sheets.
+    /// The CSS class.
     pub fn class(self) -> &'static str {
         match self {
             CellState::Filled => "c-filled",
@@ -54,9 +60,9 @@ impl CellState {
     }
 }
 
-/// Whether a scenario asks for cells. Raft's elections compare logs, so they need them, unless they are only the setting of an
-/// exercise.
-pub(in crate::stage) fn are_shown(moment: &Moment<'_>) -> bool {
+/// Whether cells are drawn. Unless the scenario decides, they are shown for several keys or, depending on the display options,
+/// for a Raft election, which compares logs. An exercise with a goal has elections only as its setting.
+fn are_shown(moment: &Moment<'_>) -> bool {
     let scenario = moment.run.scenario();
     let is_needed = || match moment.display.logs {
         Logs::ForSeveralKeys => moment.structure.keys > 1,
@@ -73,41 +79,43 @@ pub(in crate::stage) fn are_shown(moment: &Moment<'_>) -> bool {
 }
 
 fn has_leader_failed(moment: &Moment<'_>) -> bool {
-    let has_moved_on = |node: &NodeView| node.logs.iter().any(|log| log.epoch > 1);
+    let has_later_epoch = |node: &NodeView| node.logs.iter().any(|log| log.epoch > 1);
     moment
         .partitions()
         .any(|partition| moment.leader(partition).is_none())
-        || moment.replicas().any(has_moved_on)
+        || moment.replicas().any(has_later_epoch)
 }
 
-/// The rows of cells: one for each partition. A column has the same log index at every copy.
-pub(in crate::stage) fn rows(moment: &Moment<'_>, node: &NodeView) -> Vec<Vec<Option<Cell>>> {
-    if moment.has_logs() {
-        moment
-            .partitions()
-            .map(|partition| log_cells(moment, node, partition))
-            .collect()
+/// The non-empty rows of a replica, one for each partition. A column has the same log index at every replica.
+pub(super) fn rows(moment: &Moment<'_>, node: &NodeView) -> Vec<Row> {
+    let mut rows = if !are_shown(moment) {
+        Vec::new()
+    } else if moment.has_logs() {
+        let row = |partition| log_cells(moment, node, partition);
+        moment.partitions().map(row).collect()
     } else {
         vec![recent_cells(moment, node)]
-    }
+    };
+    rows.retain(|row| !row.is_empty());
+    rows
 }
 
-fn log_cells(moment: &Moment<'_>, node: &NodeView, partition: PartitionId) -> Vec<Option<Cell>> {
+fn log_cells(moment: &Moment<'_>, node: &NodeView, partition: PartitionId) -> Row {
     let Some(log) = moment.log(node.id, partition) else {
         return Vec::new();
     };
-    let reference = moment.last_leader_log(partition);
+    let leader_log = moment.last_leader_log(partition);
     let lengths = moment
         .replicas()
         .filter_map(|node| moment.log(node.id, partition));
-    let last = lengths.map(|log| log.length).max().unwrap_or(0);
-    let first = last.saturating_sub(COLUMNS as u32 - 1).max(1);
-    let has_epochs = has_leader_failed(moment);
-    let labelled = |state, write: Option<WriteId>, position: Position| Cell {
+    let last_index = lengths.map(|log| log.length).max().unwrap_or(0);
+    let first_index = last_index.saturating_sub(COLUMNS as u32 - 1).max(1);
+    let shows_epochs = has_leader_failed(moment);
+    let new_cell = |state, write: Option<WriteId>, position: Position| Cell {
         state,
         hue: write.map(|write| moment.hue(write)),
         label: match write {
-            Some(write) if !has_epochs => write.0.to_string(),
+            Some(write) if !shows_epochs => write.0.to_string(),
             _ => format!("e{}", position.epoch),
         },
     };
@@ -115,47 +123,49 @@ fn log_cells(moment: &Moment<'_>, node: &NodeView, partition: PartitionId) -> Ve
         if index <= log.trimmed {
             return None;
         }
-        let authoritative = reference.and_then(|reference| entry_at(reference.log, index));
+        let leader_entry = leader_log.and_then(|leader| entry_at(leader.log, index));
         let Some(entry) = entry_at(log, index) else {
-            return authoritative
-                .map(|other| labelled(CellState::Missing, other.write, other.position));
+            return leader_entry
+                .map(|expected| new_cell(CellState::Missing, expected.write, expected.position));
         };
-        let differs = match authoritative {
-            Some(other) => other.position != entry.position,
-            // This entry is beyond the leader's end. If its epoch is older than the leader's, the leader will truncate
-            // it.
-            None => reference.is_some_and(|reference| {
-                reference.leads && reference.log.epoch > entry.position.epoch
-            }),
+        let differs = match leader_entry {
+            Some(expected) => expected.position != entry.position,
+            // The entry is beyond the end of the leader's log, and will be truncated if its epoch is older.
+            None => leader_log
+                .is_some_and(|leader| leader.leads && leader.log.epoch > entry.position.epoch),
         };
-        let state = match () {
-            () if differs => CellState::Discarded,
-            () if entry.write.is_none() => CellState::NoOp,
-            () if index > log.persisted => CellState::Memory,
-            () => CellState::Filled,
+        let state = if differs {
+            CellState::Discarded
+        } else if entry.write.is_none() {
+            CellState::NoOp
+        } else if index > log.persisted {
+            CellState::Memory
+        } else {
+            CellState::Filled
         };
-        Some(labelled(state, entry.write, entry.position))
+        Some(new_cell(state, entry.write, entry.position))
     };
-    (first..last + 1).map(cell).collect()
+    (first_index..last_index + 1).map(cell).collect()
 }
 
 /// The cells without a log: the last writes, whether or not the replica has them.
-fn recent_cells(moment: &Moment<'_>, node: &NodeView) -> Vec<Option<Cell>> {
-    let merges = moment.structure.conflicts == Conflicts::Merge;
+fn recent_cells(moment: &Moment<'_>, node: &NodeView) -> Row {
+    let (writes, merges) = (
+        &moment.index.writes,
+        moment.structure.conflicts == Conflicts::Merge,
+    );
     let cell = |write: WriteId| {
-        let facts = moment.index.writes.get(write)?;
-        let mut held = Moment::values_with_siblings(&node.held, &node.siblings, facts.key);
-        let stands = held.any(|held| held.write == Some(write))
-            // A change that merges stays a part of the value.
-            || (merges && !matches!(facts.change, Change::Set(_)));
-        let state = match moment
-            .index
-            .writes
-            .was_stored(write, node.id, moment.happened)
-        {
-            false => CellState::Missing,
-            true if stands => CellState::Filled,
-            true => CellState::Replaced,
+        let info = writes.get(write)?;
+        let mut values = Moment::values_with_siblings(&node.held, &node.siblings, info.key);
+        let is_current = values.any(|held| held.write == Some(write))
+// A change that merges stays a part of the value.
+|| (merges && !matches!(info.change, Change::Set(_)));
+        let state = if !writes.was_stored(write, node.id, moment.happened) {
+            CellState::Missing
+        } else if is_current {
+            CellState::Filled
+        } else {
+            CellState::Replaced
         };
         Some(Cell {
             state,
@@ -170,60 +180,61 @@ fn recent_cells(moment: &Moment<'_>, node: &NodeView) -> Vec<Option<Cell>> {
         .collect()
 }
 
-/// The distance between two cells of a row, in type of this size.
-fn step(small: f64, row: &[Option<Cell>]) -> f64 {
+pub(super) fn count_discarded(rows: &[Row]) -> usize {
+    let cells = rows.iter().flatten().flatten();
+    cells
+        .filter(|cell| cell.state == CellState::Discarded)
+        .count()
+}
+
+fn column_width(font_size: f64, row: &Row) -> f64 {
     let longest = row.iter().flatten().map(|cell| cell.label.len()).max();
-    (1.05 + 0.55 * longest.unwrap_or(1) as f64) * small
+    (1.05 + 0.55 * longest.unwrap_or(1) as f64) * font_size
 }
 
-/// How many of the last cells of a row fit into a width.
-pub(in crate::stage) fn fitting(small: f64, w: f64, row: &[Option<Cell>]) -> usize {
-    row.len().min(COLUMNS).min((w / step(small, row)) as usize)
+/// Drops the oldest cells that don't fit at the narrowest replica. With fewer columns than another, a replica would seem to lack
+/// an entry.
+pub(super) fn trim_to_fit(layout: &Layout, rows: &mut [Row]) {
+    let replicas = layout.nodes.iter().take(layout.cast.replicas);
+    let narrowest = replicas.fold(f64::MAX, |min, areas| min.min(areas.notes.w));
+    for row in rows {
+        let fitting = (narrowest / column_width(layout.sizes.small, row)) as usize;
+        row.drain(..row.len().saturating_sub(fitting.min(COLUMNS)));
+    }
 }
 
-/// Draws a row that fits into its line.
-pub(in crate::stage) fn draw(
+/// Draws a row that fits into `line`.
+pub(super) fn draw(
     pen: &mut Pen<'_>,
     line: Rect,
     anchor: TextAnchor,
-    row: &[Option<Cell>],
+    row: &Row,
     shows_verdicts: bool,
 ) {
-    let small = pen.sizes.small;
-    let step = step(small, row);
-    let spare = line.w - row.len() as f64 * step;
-    let left = line.x
-        + if anchor == TextAnchor::Middle {
-            0.5 * spare
-        } else {
-            0.0
-        };
+    let font_size = pen.sizes.small;
+    let w = column_width(font_size, row);
+    let indent = match anchor {
+        TextAnchor::Middle => 0.5 * (line.w - row.len() as f64 * w),
+        _ => 0.0,
+    };
+    let left = line.x + indent;
     for (column, cell) in row.iter().enumerate() {
-        let Some(Cell {
-            state,
-            hue,
-            ref label,
-        }) = *cell
-        else {
-            continue;
-        };
-        let state = match state {
+        let Some(cell) = cell else { continue };
+        let state = match cell.state {
             CellState::Discarded if !shows_verdicts => CellState::Filled,
-            _ => state,
+            state => state,
         };
-        let at = Rect::new(left + column as f64 * step, line.y, step, line.h).grown(-0.1 * small);
-        let class = format!("cell {} {}", state.class(), hue_class_or_grey(hue));
-        pen.rect(&class, at, 0.2 * small);
+        let rect = Rect::new(left + column as f64 * w, line.y, w, line.h).grown(-0.1 * font_size);
+        let class = format!("cell {} {}", state.class(), hue_class_or_grey(cell.hue));
+        pen.rect(&class, rect, 0.2 * font_size);
         if state == CellState::Discarded {
-            pen.path("hatch", glyphs::hatch(at));
+            pen.path("hatch", glyphs::hatch(rect));
         }
-        if state != CellState::Missing {
-            let ink = if state == CellState::Filled {
-                format!("number on-hue {}", hue_class_or_grey(hue))
-            } else {
-                "number".to_owned()
-            };
-            pen.note(&ink, at, TextAnchor::Middle, label);
-        }
+        let text_class = match state {
+            CellState::Missing => continue,
+            CellState::Filled => format!("number on-hue {}", hue_class_or_grey(cell.hue)),
+            _ => "number".to_owned(),
+        };
+        pen.note(&text_class, rect, TextAnchor::Middle, &cell.label);
     }
 }

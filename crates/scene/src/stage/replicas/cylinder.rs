@@ -1,4 +1,4 @@
-//! The outline of a copy: a stack of discs under a lid, and the crown of a leader.
+//! The shapes of a replica: a cylinder of discs under a lid, a leader's crown, and the badge for a crash or a pause.
 
 use crate::shapes::geometry::{Point, Rect, path};
 use crate::shapes::glyphs;
@@ -8,7 +8,7 @@ use crate::stage::pen::Pen;
 #[derive(Clone, Copy)]
 pub(crate) struct Cylinder {
     body: Rect,
-    /// Half the height of its lid.
+    /// The vertical radius of the ellipses at the top and the bottom.
     pub ry: f64,
 }
 
@@ -19,56 +19,69 @@ impl Cylinder {
         Cylinder { body, ry }
     }
 
-    /// The rectangle that its discs share.
+    /// The rectangle that the discs share.
     pub fn side(self) -> Rect {
         self.body.inset(0.0, self.ry)
     }
 
-    /// Draws a part of the side, with curved rims.
-    pub fn disc(self, pen: &mut Pen<'_>, class: &str, at: Rect) {
+    /// Draws the part of the side that `rect` covers, with curved rims.
+    pub fn disc(self, pen: &mut Pen<'_>, class: &str, rect: Rect) {
         let (rx, ry) = (0.5 * self.body.w, self.ry);
-        // How far the rim hangs down at this distance from the left.
+        // How far the rim hangs down at `x`.
         let sag = |x: f64| {
             ry * (1.0 - ((x - self.body.x) / rx - 1.0).powi(2))
                 .max(0.0)
                 .sqrt()
         };
-        let (left, right) = (at.x, at.right());
-        let (y0, y1) = (at.y + sag(left), at.y + sag(right));
-        let numbers = [left, y0, rx, ry, right, y1, at.h, rx, ry, left, y0 + at.h];
-        let d = path("M# #A# # 0 0 0 # #v#A# # 0 0 1 # #z", &numbers);
-        pen.path(&format!("disc {class}"), d);
+        let (left, right, h) = (rect.x, rect.right(), rect.h);
+        let (left_y, right_y) = (rect.y + sag(left), rect.y + sag(right));
+        let numbers = [
+            left,
+            left_y,
+            rx,
+            ry,
+            right,
+            right_y,
+            h,
+            rx,
+            ry,
+            left,
+            left_y + h,
+        ];
+        let outline = path("M# #A# # 0 0 0 # #v#A# # 0 0 1 # #z", &numbers);
+        pen.path(&format!("disc {class}"), outline);
     }
 
+    /// Draws the ellipse at the top.
     pub fn lid(self, pen: &mut Pen<'_>, class: &str) {
         let Rect { x, y, w, .. } = self.side();
         let (rx, ry) = (0.5 * w, self.ry);
-        let d = path(
+        let outline = path(
             "M# #a# # 0 0 0 # 0a# # 0 0 0 # 0z",
             &[x, y, rx, ry, w, rx, ry, -w],
         );
-        pen.path(&format!("lid {class}"), d);
+        pen.path(&format!("lid {class}"), outline);
     }
 }
 
-/// Draws a crown that suits a copy of this size, on a point of its lid.
-pub(crate) fn draw_crown(pen: &mut Pen<'_>, body: Rect, on: Point) {
+/// Draws a crown at `position`, in a size that suits `body`.
+pub(super) fn draw_crown(pen: &mut Pen<'_>, body: Rect, position: Point) {
     let h = (0.3 * body.h).min(2.2 * pen.sizes.gap);
-    let at = Rect::around(on.moved(0.0, -0.12 * h), 1.6 * h, h);
-    pen.path("crown", glyphs::crown(at));
+    let rect = Rect::around(position.moved(0.0, -0.12 * h), 1.6 * h, h);
+    pen.path("crown", glyphs::crown(rect));
 }
 
-/// Draws the badge of a node that is down or paused. It is on the rim, so that the value can still be read.
-pub(crate) fn draw_badge(pen: &mut Pen<'_>, body: Rect, is_up: bool) {
-    let m = pen.sizes;
-    let at = Point::new(body.x + 0.5 * m.gap, body.y + 0.5 * m.gap);
+/// Draws the badge of a node that is down or paused. The badge is on the rim, so that the value can still be read.
+pub(super) fn draw_badge(pen: &mut Pen<'_>, body: Rect, is_up: bool) {
+    let sizes = pen.sizes;
+    let centre = Point::new(body.x + 0.5 * sizes.gap, body.y + 0.5 * sizes.gap);
     if is_up {
-        pen.circle("badge", at, 0.8 * m.small);
-        let bars = Rect::around(at, 0.7 * m.small, 0.8 * m.small);
+        pen.circle("badge", centre, 0.8 * sizes.small);
+        let bars = Rect::around(centre, 0.7 * sizes.small, 0.8 * sizes.small);
         pen.path("bars", glyphs::pause(bars));
     } else {
-        let r = (0.22 * body.h).max(0.8 * m.small);
-        pen.circle("badge dark", at, r);
-        pen.path("crashed", glyphs::cross(at, 0.42 * r));
+        let radius = (0.22 * body.h).max(0.8 * sizes.small);
+        pen.circle("badge dark", centre, radius);
+        pen.path("crashed", glyphs::cross(centre, 0.42 * radius));
     }
 }

@@ -1,4 +1,4 @@
-//! A node in words, for screen readers.
+//! The description of a node for screen readers: its role, its lag, its values and what it waits for.
 
 use narration::Wording;
 use narration::quantity::{duration, listed};
@@ -8,103 +8,49 @@ use run_index::{Lag, Moment};
 use text::language::{self, joined};
 use text::{tr, trn};
 
-/// The keys of which a node has a copy.
-pub(crate) fn keys_of(moment: &Moment<'_>, node: &NodeView) -> Vec<KeyId> {
+/// The keys that a node replicates.
+pub(in crate::stage) fn replicated_keys(moment: &Moment<'_>, node: &NodeView) -> Vec<KeyId> {
     let keys = (0..node.held.len() as u8).map(KeyId);
     keys.filter(|key| moment.replicas_of(*key).contains(&node.id))
         .collect()
 }
 
-/// What a screen reader says. `discarded` is the number of its entries that the leader will discard.
+/// Describes a node. `discarded` is the number of its log entries that the leader will discard.
 pub(crate) fn aria(moment: &Moment<'_>, node: &NodeView, discarded: usize) -> String {
     let name = moment.names.node(node.id);
-    let crown = moment.is_leader(node.id);
-    let epoch = node.logs.iter().map(|log| log.epoch).max().unwrap_or(0);
     let mut parts = match node.role {
         Role::Manager => vec![tr!("Failover manager {name}, holds nothing")],
         Role::Proxy => vec![tr!("{name}, coordinates and holds nothing")],
         _ => vec![tr!("Replica {name}")],
     };
-    let role = match () {
-        () if node.role == Role::Manager => String::new(),
-        () if moment.is_multi_leader() && crown => {
-            let region = moment.structure.region_of(Place::Node(node.id));
-            let region = moment.names.regions.get(usize::from(region.0));
-            let region = region.map_or(tr!("its region"), |it| language::name(it));
-            tr!("leader of {region}")
-        }
-        () if moment.is_deposed(node) => tr!("old leader, of epoch {epoch}"),
-        () if crown => tr!("leader in epoch {epoch}"),
-        () if node.role == Role::Candidate => tr!("asks for epoch {epoch}"),
-        () if moment.is_leaderless() => String::new(),
-        () => tr!("follower").to_owned(),
-    };
-    parts.push(role);
-    if !node.up {
-        parts.push(tr!(context: "state of a replica", "down").to_owned());
-    } else {
+    parts.extend(role_phrase(moment, node));
+    if node.up {
         if node.paused {
             parts.push(tr!(context: "state of a replica", "paused").to_owned());
         }
-        let counted = |count: u32| {
-            if moment.is_multi_leader() {
-                trn!(count, "{count} write", "{count} writes")
-            } else {
-                trn!(count, "{count} entry", "{count} entries")
-            }
-        };
-        match moment.replica_lag(node) {
-            Some(Lag { entries: 0, .. }) => parts.push(tr!("caught up").to_owned()),
-            Some(Lag {
-                lacked: 0, entries, ..
-            }) => {
-                let entries = counted(entries);
-                parts.push(tr!("has everything, and does not show {entries} yet"));
-            }
-            Some(Lag { entries, us, .. }) => {
-                let (entries, time) = (counted(entries), duration(us));
-                parts.push(if moment.is_multi_leader() {
-                    tr!("{entries} and {time} behind the others")
-                } else {
-                    tr!("{entries} and {time} behind the leader")
-                });
-            }
-            None => {}
-        }
+        parts.extend(moment.replica_lag(node).map(|lag| lag_phrase(moment, lag)));
+    } else {
+        parts.push(tr!(context: "state of a replica", "down").to_owned());
     }
-
-    for key in keys_of(moment, node) {
-        let name = moment.names.key(key);
-
-        let all = Moment::values_with_siblings(&node.held, &node.siblings, key);
-        let all: Vec<String> = all.map(|held| moment.value_text(held.value)).collect();
-        let is_absent = node.held[usize::from(key.0)].value == Value::Absent && all.len() == 1;
-        let value = listed(&all);
-        parts.push(match (node.up, is_absent) {
-            (true, true) => tr!("shows no {key}", key = name),
-            (true, false) => tr!("shows {key} {value}", key = name),
-            (false, true) => tr!("has on its disk no {key}", key = name),
-            (false, false) => tr!(
-                "has on its disk {key_and_value}",
-                key_and_value = tr!("{name} {value}")
-            ),
-        });
+    for key in replicated_keys(moment, node) {
+        parts.push(value_phrase(moment, node, key));
         if moment.is_replica_marked_stale(node, key) {
             parts.push(tr!(context: "a value", "stale").to_owned());
         } else if moment.is_stale(key, &node.held, &node.siblings) {
             parts.push(tr!("older than what was acknowledged").to_owned());
         }
     }
-    if let Some(waiting) = node.waiting.last().filter(|_| node.up) {
-        let what = waiting.write.map_or(
-            tr!("a read").to_owned(),
-            |write| tr!(context: "a write and its number", "write {number}", number = write.0),
-        );
-        parts.push(tr!(
-            "waits: {have} of {need}, {what}",
-            have = waiting.have,
-            need = waiting.need
-        ));
+    if node.up
+        && let Some(waiting) = node.waiting.last()
+    {
+        let what = match waiting.write {
+            None => tr!("a read").to_owned(),
+            Some(write) => {
+                tr!(context: "a write and its number", "write {number}", number = write.0)
+            }
+        };
+        let (have, need) = (waiting.have, waiting.need);
+        parts.push(tr!("waits: {have} of {need}, {what}"));
     }
     if discarded > 0 {
         parts.push(trn!(
@@ -113,11 +59,66 @@ pub(crate) fn aria(moment: &Moment<'_>, node: &NodeView, discarded: usize) -> St
             "{discarded} entries will be discarded"
         ));
     }
-    parts.retain(|part| !part.is_empty());
     joined(&parts, &with_comma)
 }
 
-/// Two parts of what is said about somebody.
-pub(crate) fn with_comma(said: &str, more: &str) -> String {
-    tr!("{said}, {more}")
+fn role_phrase(moment: &Moment<'_>, node: &NodeView) -> Option<String> {
+    let is_leader = moment.is_leader(node.id);
+    let epoch = node.logs.iter().map(|log| log.epoch).max().unwrap_or(0);
+    if node.role == Role::Manager {
+        None
+    } else if moment.is_multi_leader() && is_leader {
+        let region = moment.structure.region_of(Place::Node(node.id));
+        let region = moment.names.regions.get(usize::from(region.0));
+        let region = region.map_or(tr!("its region"), |name| language::name(name));
+        Some(tr!("leader of {region}"))
+    } else if moment.is_deposed(node) {
+        Some(tr!("old leader, of epoch {epoch}"))
+    } else if is_leader {
+        Some(tr!("leader in epoch {epoch}"))
+    } else if node.role == Role::Candidate {
+        Some(tr!("asks for epoch {epoch}"))
+    } else {
+        (!moment.is_leaderless()).then(|| tr!("follower").to_owned())
+    }
+}
+
+fn lag_phrase(moment: &Moment<'_>, lag: Lag) -> String {
+    let (count, time) = (lag.entries, duration(lag.us));
+    if count == 0 {
+        return tr!("caught up").to_owned();
+    }
+    let entries = if moment.is_multi_leader() {
+        trn!(count, "{count} write", "{count} writes")
+    } else {
+        trn!(count, "{count} entry", "{count} entries")
+    };
+    if lag.lacked == 0 {
+        tr!("has everything, and does not show {entries} yet")
+    } else if moment.is_multi_leader() {
+        tr!("{entries} and {time} behind the others")
+    } else {
+        tr!("{entries} and {time} behind the leader")
+    }
+}
+
+fn value_phrase(moment: &Moment<'_>, node: &NodeView, key: KeyId) -> String {
+    let values = Moment::values_with_siblings(&node.held, &node.siblings, key);
+    let texts: Vec<String> = values.map(|held| moment.value_text(held.value)).collect();
+    let is_absent = node.held[usize::from(key.0)].value == Value::Absent && texts.len() == 1;
+    let (name, value) = (moment.names.key(key), listed(&texts));
+    match (node.up, is_absent) {
+        (true, true) => tr!("shows no {key}", key = name),
+        (true, false) => tr!("shows {key} {value}", key = name),
+        (false, true) => tr!("has on its disk no {key}", key = name),
+        (false, false) => tr!(
+            "has on its disk {key_and_value}",
+            key_and_value = tr!("{name} {value}")
+        ),
+    }
+}
+
+/// Appends a phrase to a description, with the language's comma.
+pub(crate) fn with_comma(description: &str, more: &str) -> String {
+    tr!("{said}, {more}", said = description)
 }

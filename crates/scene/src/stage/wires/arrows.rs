@@ -1,76 +1,89 @@
-//! Arrows on wires that carry writes in one direction only: a ring, a star, and a link that is cut one way.
+//! Draws arrowheads on wires whose direction matters: in a ring, a star or a chain, and on a link that is cut one way.
 
 use replication::primitives::ids::Place;
 use replication::scenario::Topology;
+use run_index::Moment;
 
-use crate::shapes::geometry::{Curve, Point, Rect, length, path};
-use crate::stage::Context;
+use super::topology::chain_links;
+use crate::shapes::geometry::{Curve, Rect, length, path};
+use crate::stage::context::Context;
 use crate::stage::picture::Wire;
-use crate::stage::signs::Signs;
+use crate::stage::signs::SignLayer;
 
-/// Draws the arrows.
-pub(in crate::stage) fn draw(context: &Context<'_>, wires: &[Wire], signs: &mut Signs<'_>) {
-    let (moment, links) = (context.moment, context.moment.run.links());
+/// Where a wire has the arrow of its topology, as a fraction of its length.
+const TOPOLOGY_ARROW_POSITION: f64 = 0.8;
+
+/// Draws the arrows of one-way cuts, and those between the regions of a multi-leader ring or star.
+pub(in crate::stage) fn draw(context: &Context<'_>, wires: &[Wire], signs: &mut SignLayer<'_>) {
+    let moment = context.moment;
+    let (structure, links) = (moment.structure, moment.run.links());
     let is_cut = |from, to| {
         links
             .iter()
             .any(|link| link.cut && (link.from, link.to) == (from, to))
     };
-    let regions = moment.structure.regions;
     for wire in wires {
-        let (there, back) = (wire.curve, wire.curve.reversed());
-        let (a, b) = wire.link;
-        if is_cut(a, b) != is_cut(b, a) {
-            let (blocked, open) = if is_cut(a, b) {
-                (there, back)
+        let (forward, backward) = (wire.curve, wire.curve.reversed());
+        let (from, to) = wire.link;
+        if is_cut(from, to) != is_cut(to, from) {
+            let (blocked, open) = if is_cut(from, to) {
+                (forward, backward)
             } else {
-                (back, there)
+                (backward, forward)
             };
-            // The cross is in the middle. One arrow runs into it, and the other one is past it.
-            arrow(signs, "t-bad", blocked, 0.3);
+            // The cut's cross is in the middle. The red arrow runs into it, and the green ones pass it.
+            draw_arrow(signs, "t-bad", blocked, 0.3);
             for t in [0.15, 0.92] {
-                arrow(signs, "t-ok", open, t);
+                draw_arrow(signs, "t-ok", open, t);
             }
         }
-        let (Place::Node(_), Place::Node(_)) = (a, b) else {
+        let (Place::Node(_), Place::Node(_)) = (from, to) else {
             continue;
         };
-        let (from, to) = (
-            moment.structure.region_of(a).0,
-            moment.structure.region_of(b).0,
-        );
-        if !moment.is_multi_leader() || from == to || regions < 3 || !wire.stands {
+        let (from_region, to_region) = (structure.region_of(from).0, structure.region_of(to).0);
+        if !moment.is_multi_leader()
+            || from_region == to_region
+            || structure.regions < 3
+            || !wire.is_permanent
+        {
             continue;
         }
-        let ways = match moment.structure.topology {
-            Topology::AllToAll => Vec::new(),
-            Topology::Ring => vec![if (from + 1) % regions == to {
-                there
-            } else {
-                back
-            }],
-            Topology::Star => vec![there, back],
+        let directions: &[Curve] = match structure.topology {
+            Topology::AllToAll => &[],
+            Topology::Ring if (from_region + 1) % structure.regions == to_region => &[forward],
+            Topology::Ring => &[backward],
+            Topology::Star => &[forward, backward],
         };
-        for way in ways {
-            arrow(signs, "t-ink", way, 0.8);
+        for curve in directions {
+            draw_arrow(signs, "t-ink", *curve, TOPOLOGY_ARROW_POSITION);
         }
     }
 }
 
-/// An arrowhead on a curve, pointing along it.
-pub(in crate::stage) fn arrow(signs: &mut Signs<'_>, tone: &str, curve: Curve, t: f64) {
-    let r = 0.7 * signs.pen.sizes.chip_r;
-    let (at, ahead) = (curve.at(t), curve.at(t + 0.01));
-    let scale = r / length(ahead.x - at.x, ahead.y - at.y).max(1e-9);
-    let along = Point::new((ahead.x - at.x) * scale, (ahead.y - at.y) * scale);
-    let (tip, base) = (at.moved(along.x, along.y), at.moved(-along.x, -along.y));
-    let (left, right) = (
-        base.moved(0.8 * along.y, -0.8 * along.x),
-        base.moved(-0.8 * along.y, 0.8 * along.x),
-    );
+/// Draws an arrow on each link of a chain, towards the tail.
+pub(in crate::stage) fn draw_chain(moment: &Moment<'_>, wires: &[Wire], signs: &mut SignLayer<'_>) {
+    let links = chain_links(moment);
+    for wire in wires {
+        if links.contains(&(wire.from, wire.to)) {
+            draw_arrow(signs, "t-ink", wire.curve, TOPOLOGY_ARROW_POSITION);
+        } else if links.contains(&(wire.to, wire.from)) {
+            let curve = wire.curve.reversed();
+            draw_arrow(signs, "t-ink", curve, TOPOLOGY_ARROW_POSITION);
+        }
+    }
+}
+
+/// Draws an arrowhead at the fraction `t` of a curve, pointing along it.
+pub(in crate::stage) fn draw_arrow(signs: &mut SignLayer<'_>, tone: &str, curve: Curve, t: f64) {
+    let radius = 0.7 * signs.pen.sizes.chip_r;
+    let (centre, ahead) = (curve.at(t), curve.at(t + 0.01));
+    let scale = radius / length(ahead.x - centre.x, ahead.y - centre.y).max(1e-9);
+    let (dx, dy) = ((ahead.x - centre.x) * scale, (ahead.y - centre.y) * scale);
+    let (tip, base) = (centre.moved(dx, dy), centre.moved(-dx, -dy));
+    let left = base.moved(0.8 * dy, -0.8 * dx);
+    let right = base.moved(-0.8 * dy, 0.8 * dx);
     let corners = [tip.x, tip.y, left.x, left.y, right.x, right.y];
-    signs
-        .pen
-        .path(&format!("arrow {tone}"), path("M# #L# #L# #z", &corners));
-    signs.reserve(Rect::around(at, 2.0 * r, 2.0 * r));
+    let triangle = path("M# #L# #L# #z", &corners);
+    signs.pen.path(&format!("arrow {tone}"), triangle);
+    signs.reserve(Rect::around(centre, 2.0 * radius, 2.0 * radius));
 }

@@ -1,4 +1,4 @@
-//! What is written on wires: where they are cut, how slow they are, and how far apart their ends are.
+//! Annotates wires: a cross where a link is cut, and tags for cuts, extra delays and the latency between regions.
 
 use narration::phrases::places::cuts;
 use narration::quantity::duration;
@@ -8,176 +8,163 @@ use replication::trace::Kind;
 use run_index::{Moment, Notes};
 use text::tr;
 
+use super::extra_delay_us;
 use crate::shapes::geometry::{Point, Rect, path};
 use crate::shapes::glyphs;
-use crate::stage::Context;
-use crate::stage::pen::slack;
+use crate::stage::context::Context;
+use crate::stage::pen::duration_slack;
 use crate::stage::picture::Wire;
-use crate::stage::signs::{Price, Signs, Urgency, Wish};
+use crate::stage::signs::{Obstacle, Priority, SignLayer, Target};
 
-/// A smaller distance between two regions is not worth a label, in microseconds.
-const FAR_US: u64 = 100;
+/// A lower latency between two regions is not worth a tag.
+const TAGGED_LATENCY_MIN_US: u64 = 100;
 
-/// Where along a wire its tag may stand.
-const TAG_AT: [f64; 9] = [0.3, 0.35, 0.4, 0.45, 0.5, 0.55, 0.6, 0.65, 0.7];
+/// The limit on latency tags.
+const LATENCY_TAGS_MAX: u32 = 3;
 
-/// The most distances that are written.
-const DISTANCES_MAX: usize = 3;
+/// The points of a wire that its tag may be near, as fractions of its length.
+const TAG_ANCHORS: [f64; 9] = [0.3, 0.35, 0.4, 0.45, 0.5, 0.55, 0.6, 0.65, 0.7];
 
-/// Draws the cuts.
-pub(in crate::stage) fn draw_crosses(context: &Context<'_>, wires: &[Wire], signs: &mut Signs<'_>) {
-    let (moment, m) = (context.moment, signs.pen.sizes);
+/// Draws a cross on each cut wire, and a line between regions that are cut off from each other.
+pub(in crate::stage) fn draw_crosses(
+    context: &Context<'_>,
+    wires: &[Wire],
+    signs: &mut SignLayer<'_>,
+) {
+    let radius = signs.pen.sizes.chip_r;
     for wire in wires.iter().filter(|wire| wire.is_cut) {
-        let at = wire.curve.at(0.5);
-        signs.pen.path("cut", glyphs::cross(at, 0.6 * m.chip_r));
-        signs.reserve(Rect::around(at, 1.6 * m.chip_r, 1.6 * m.chip_r));
+        let centre = wire.curve.at(0.5);
+        signs.pen.path("cut", glyphs::cross(centre, 0.6 * radius));
+        signs.reserve(Rect::around(centre, 1.6 * radius, 1.6 * radius));
     }
-    for (from, to, both) in cuts(&moment.run.links()) {
-        if both && let Some(line) = frontier(context, from, to) {
+    for (from, to, is_two_way) in cuts(&context.moment.run.links()) {
+        if is_two_way && let Some(line) = dividing_line(context, from, to) {
             let ends = [line.x, line.y, line.right(), line.bottom()];
             signs.pen.path("frontier", path("M# #L# #", &ends));
-            signs.avoid(line.grown(1.0), Price::Line);
+            signs.avoid(line.grown(1.0), Obstacle::Line);
         }
     }
 }
 
-/// Writes the tags. A tag for which there is no free place is left out.
-pub(in crate::stage) fn draw_tags(context: &Context<'_>, wires: &[Wire], signs: &mut Signs<'_>) {
+/// Draws the tags for cuts, slow links and latencies. A tag that finds no space is left out.
+pub(in crate::stage) fn draw_tags(
+    context: &Context<'_>,
+    wires: &[Wire],
+    signs: &mut SignLayer<'_>,
+) {
     let moment = context.moment;
     let links = moment.run.links();
-    for (from, to, both) in cuts(&links) {
-        let parts = |wire: &&Wire| {
+    // Each cut gets one tag, at the first of its wires that has space.
+    for (from, to, is_two_way) in cuts(&links) {
+        let text = cut_text(moment, from, to, is_two_way);
+        for wire in wires {
             let (a, b) = wire.link;
-            (from.contains(a) && to.contains(b)) || (from.contains(b) && to.contains(a))
-        };
-        let words = words(moment, from, to, both);
-        _ = wires
-            .iter()
-            .filter(parts)
-            .any(|wire| tag(signs, wire, "t-warn", &words));
+            let is_severed =
+                (from.contains(a) && to.contains(b)) || (from.contains(b) && to.contains(a));
+            if is_severed && draw_tag(signs, wire, "t-warn", &text) {
+                break;
+            }
+        }
     }
     let (structure, network) = (moment.structure, &moment.run.settings().network);
     let is_ring =
         moment.is_multi_leader() && structure.topology == Topology::Ring && structure.regions > 2;
-    let mut told: Vec<(Place, Place)> = Vec::new();
-    let mut distances = 0_u64;
+    let (mut tagged_slow_links, mut is_ring_tagged) = (Vec::new(), false);
+    // A bit for each pair of regions whose latency has a tag.
+    let mut tagged_pairs = 0_u64;
     for wire in wires.iter().filter(|wire| !wire.is_cut) {
-        let slow_us = super::slow_us(&links, wire.link);
-        let (one, other) = (structure.region_of(wire.from), structure.region_of(wire.to));
-        let far_us = network.distance_us(one, other, structure.regions);
-        let pair = 1 << (8 * one.0.min(other.0) + one.0.max(other.0));
-        let is_new = distances & pair == 0 && (distances.count_ones() as usize) < DISTANCES_MAX;
-        let joins_nodes = matches!(wire.link, (Place::Node(_), Place::Node(_)));
-        if slow_us > 0 {
-            if !told.contains(&wire.link)
-                && tag(signs, wire, "t-warn", &format!("+{}", duration(slow_us)))
-            {
-                told.push(wire.link);
+        let delay_us = extra_delay_us(&links, wire.link);
+        let (from, to) = (structure.region_of(wire.from), structure.region_of(wire.to));
+        let joins_regions = from != to && wire.is_permanent;
+        if delay_us > 0 {
+            let text = format!("+{}", duration(delay_us));
+            if !tagged_slow_links.contains(&wire.link) && draw_tag(signs, wire, "t-warn", &text) {
+                tagged_slow_links.push(wire.link);
             }
-        } else if is_ring && one != other && wire.stands && distances == 0 {
-            distances |= u64::from(tag(signs, wire, "t-muted", tr!("ring: one way round")));
-        } else if !is_ring
-            && one != other
-            && far_us >= FAR_US
-            && wire.stands
-            && joins_nodes
-            && is_new
-        {
+        } else if joins_regions && is_ring {
+            if !is_ring_tagged {
+                is_ring_tagged = draw_tag(signs, wire, "t-muted", tr!("ring: one way round"));
+            }
+        } else if joins_regions && matches!(wire.link, (Place::Node(_), Place::Node(_))) {
             // This is only the distance. A message may take longer, because its lag is added.
-            if tag(
-                signs,
-                wire,
-                "t-muted",
-                &tr!("{time} apart", time = duration(far_us)),
-            ) {
-                distances |= pair;
+            let latency_us = network.distance_us(from, to, structure.regions);
+            let pair = 1 << (8 * from.0.min(to.0) + from.0.max(to.0));
+            if latency_us >= TAGGED_LATENCY_MIN_US
+                && tagged_pairs & pair == 0
+                && tagged_pairs.count_ones() < LATENCY_TAGS_MAX
+            {
+                let text = tr!("{time} apart", time = duration(latency_us));
+                if draw_tag(signs, wire, "t-muted", &text) {
+                    tagged_pairs |= pair;
+                }
             }
         }
     }
 }
 
-/// Writes a tag beside a wire. Returns whether there was room.
-pub(in crate::stage) fn tag(signs: &mut Signs<'_>, wire: &Wire, tone: &str, text: &str) -> bool {
-    let wish = Wish {
-        at: &TAG_AT.map(|t| Rect::around(wire.curve.at(t), 0.0, 0.0)),
+/// Draws a tag beside a wire. Returns whether there was space.
+pub(super) fn draw_tag(signs: &mut SignLayer<'_>, wire: &Wire, tone: &str, text: &str) -> bool {
+    let target = Target {
+        anchors: &TAG_ANCHORS.map(|t| Rect::around(wire.curve.at(t), 0.0, 0.0)),
         towards: wire.curve.at(0.5),
-        rivals: &[],
-        // A distance is the least urgent thing on the stage.
-        urgency: if tone == "t-muted" {
-            Urgency::Low
+        neighbours: &[],
+        // A muted tag, such as a latency, is the least important thing on the stage.
+        priority: if tone == "t-muted" {
+            Priority::Low
         } else {
-            Urgency::Usual
+            Priority::Normal
         },
     };
-    let (w, h) = signs.pen.tag_size(text);
-    // The time of a cut runs.
-    let more = if wire.is_cut {
-        slack(text, signs.pen.sizes.small)
-    } else {
-        0.0
-    };
-    let spot = signs.take(&wish, &[(w + more, h)]);
-    if let Some(spot) = &spot {
-        signs.pen.tether(tone, spot);
-        signs.pen.tag(tone, spot.at, text);
+    let (mut w, h) = signs.pen.tag_size(text);
+    // The duration of a cut keeps counting.
+    if wire.is_cut {
+        w += duration_slack(text, signs.pen.sizes.small);
     }
-    spot.is_some()
+    let Some(placement) = signs.place(&target, &[(w, h)]) else {
+        return false;
+    };
+    placement.draw_tether(&mut signs.pen, tone);
+    signs.pen.tag(tone, placement.rect, text);
+    true
 }
 
-/// "cut for 0.9 s".
-fn words(moment: &Moment<'_>, these: Places, those: Places, both: bool) -> String {
-    let meet = |one: Places, other: Places| one.iter().any(|place| other.contains(place));
-    let began = moment.last_state_change(|kind| match kind {
-        Kind::Cut { from, to, .. } => {
-            (meet(*from, these) && meet(*to, those)) || (meet(*from, those) && meet(*to, these))
-        }
+/// The text for a cut between two sides: "cut for 0.9 s".
+fn cut_text(moment: &Moment<'_>, side_a: Places, side_b: Places, is_two_way: bool) -> String {
+    let intersect = |a: Places, b: Places| a.iter().any(|member| b.contains(member));
+    let separates = |from, to| intersect(from, side_a) && intersect(to, side_b);
+    let start = moment.last_state_change(|kind| match *kind {
+        Kind::Cut { from, to, .. } => separates(from, to) || separates(to, from),
         _ => false,
     });
-    let ways = if both {
+    let state = if is_two_way {
         tr!(context: "state of a link", "cut")
     } else {
         tr!(context: "state of a link", "cut one way")
     };
-    match began
-        .filter(|_| moment.display.notes == Notes::All)
-        .map_or(0, |record| moment.now_us.saturating_sub(record.at.0))
-    {
-        0..1000 => ways.to_owned(),
-        for_us => {
-            tr!(context: "a state, and how long it has lasted", "{state} for {time}", state = ways, time = duration(for_us))
-        }
+    let lasted_us = start.map_or(0, |record| moment.now_us.saturating_sub(record.at.0));
+    if lasted_us < 1000 || moment.display.notes != Notes::All {
+        return state.to_owned();
     }
+    tr!(context: "a state, and how long it has lasted", "{state} for {time}", time = duration(lasted_us))
 }
 
-/// The line between two neighbouring regions that are cut off from each other.
-fn frontier(context: &Context<'_>, these: Places, those: Places) -> Option<Rect> {
-    let ground = |places: Places| {
-        let regions = places
-            .iter()
-            .map(|place| context.moment.structure.region_of(place));
-        let grounds =
-            regions.filter_map(|region| context.layout.grounds.get(usize::from(region.0)));
-        grounds.copied().reduce(Rect::joined)
+/// The line between the regions of two sides, if these lie side by side or one above the other.
+fn dividing_line(context: &Context<'_>, side_a: Places, side_b: Places) -> Option<Rect> {
+    let (structure, regions) = (context.moment.structure, &context.layout.grounds);
+    let bounds = |side: Places| {
+        let region = |member| regions.get(usize::from(structure.region_of(member).0));
+        side.iter().filter_map(region).copied().reduce(Rect::joined)
     };
-    let (one, other) = (ground(these)?, ground(those)?);
-    let start = Point::new(one.x.max(other.x), one.y.max(other.y));
-    let end = Point::new(
-        one.right().min(other.right()),
-        one.bottom().min(other.bottom()),
-    );
-    match (start.x > end.x, start.y > end.y) {
-        (true, false) => Some(Rect::new(
-            0.5 * (start.x + end.x),
-            start.y,
-            0.0,
-            end.y - start.y,
-        )),
-        (false, true) => Some(Rect::new(
-            start.x,
-            0.5 * (start.y + end.y),
-            end.x - start.x,
-            0.0,
-        )),
-        _ => None,
-    }
+    let (a, b) = (bounds(side_a)?, bounds(side_b)?);
+    // The corners of the intersection. Along an axis with a gap, `start` lies beyond `end`.
+    let start = Point::new(a.x.max(b.x), a.y.max(b.y));
+    let end = Point::new(a.right().min(b.right()), a.bottom().min(b.bottom()));
+    let (has_x_gap, has_y_gap) = (start.x > end.x, start.y > end.y);
+    (has_x_gap != has_y_gap).then(|| {
+        if has_x_gap {
+            Rect::new(0.5 * (start.x + end.x), start.y, 0.0, end.y - start.y)
+        } else {
+            Rect::new(start.x, 0.5 * (start.y + end.y), end.x - start.x, 0.0)
+        }
+    })
 }

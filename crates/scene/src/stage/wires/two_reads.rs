@@ -1,115 +1,101 @@
-//! A violation of monotonic reads takes two reads. Each has its wire, with a tag that says which came first.
+//! Tags the wires of the two reads that violate monotonic reads: "first: newer" and "then: older", each with its value.
 
 use replication::primitives::ids::{NodeId, Place};
 use replication::promise::Promise;
-use replication::trace::Kind;
+use replication::trace::{Kind, Record};
 use run_index::RequestProgress;
 use text::tr;
 
 use crate::shapes::geometry::Rect;
-use crate::stage::Context;
-use crate::stage::people::screen;
+use crate::stage::coloured_value::ColouredValue;
+use crate::stage::context::Context;
+use crate::stage::people::screen::first_and_then;
 use crate::stage::picture::Wire;
-use crate::stage::signs::{Signs, Urgency, Wish};
+use crate::stage::signs::{Priority, SignLayer, Target};
 
-/// One of the two reads.
-pub(in crate::stage) struct ReadWay {
+/// Where a read got its value.
+pub(super) struct ReadPath {
     /// The reader, or the coordinator that has asked for them.
     pub asker: Place,
-    /// The copy that has answered.
-    pub copy: NodeId,
-    value: screen::Shown,
+    pub replica: NodeId,
+    value: ColouredValue,
 }
 
-/// The first read and the second one, if a screen is red for them and they went to two copies.
-pub(in crate::stage) fn ways(context: &Context<'_>) -> Option<[ReadWay; 2]> {
-    let moment = context.moment;
-    let violation = context
-        .violation
-        .filter(|violation| violation.promise == Promise::MonotonicReads)?;
-    let wrong = moment.wrong_read(violation)?;
-    let last = context.last[usize::from(wrong.client.0)]?;
-    if screen::harm(context, &last).is_none() || context.changes.is_gone(&last) {
+/// The first read and the second one, if such a violation is highlighted and they went to different replicas.
+pub(super) fn paths(context: &Context<'_>) -> Option<[ReadPath; 2]> {
+    let (moment, violation) = (context.moment, context.violation?);
+    if violation.promise != Promise::MonotonicReads {
         return None;
     }
-    let way = |is_second: bool| {
+    let wrong_read = moment.wrong_read(violation)?;
+    let on_screen = context.last_requests[usize::from(wrong_read.client.0)]?;
+    if context.violation_of(&on_screen).is_none() || context.changes.is_outdated(&on_screen) {
+        return None;
+    }
+    let path = |record: &Record, is_second: bool| match record.kind {
+        Kind::Saw {
+            op,
+            key,
+            from,
+            held,
+        } if (op == wrong_read) == is_second => {
+            let read = RequestProgress::of(moment, moment.index.requests.get(op)?.invoked, None)?;
+            let coordinator = read.asked.iter().find(|asked| {
+                moment.is_leaderless()
+                    && *asked != Place::Node(from)
+                    && context.layout.body(*asked).is_some()
+            });
+            Some(ReadPath {
+                asker: coordinator.unwrap_or(Place::Client(op.client)),
+                replica: from,
+                value: ColouredValue::of_answer(moment, key, held),
+            })
+        }
+        _ => None,
+    };
+    let evidence = || {
         violation
             .evidence
             .iter()
-            .find_map(|seq| match moment.record(*seq)?.kind {
-                Kind::Saw {
-                    op,
-                    key,
-                    from,
-                    held,
-                } if (op == wrong) == is_second => {
-                    let read =
-                        RequestProgress::of(moment, moment.index.requests.get(op)?.invoked, None)?;
-                    let is_hub = |asked: &Place| {
-                        moment.is_leaderless()
-                            && *asked != Place::Node(from)
-                            && context.layout.body(*asked).is_some()
-                    };
-                    Some(ReadWay {
-                        asker: read
-                            .asked
-                            .iter()
-                            .find(is_hub)
-                            .unwrap_or(Place::Client(op.client)),
-                        copy: from,
-                        value: screen::shown(moment, key, held),
-                    })
-                }
-                _ => None,
-            })
+            .filter_map(|seq| moment.record(*seq))
     };
-    Some([way(false)?, way(true)?]).filter(|[first, second]| first.copy != second.copy)
+    let find = |is_second| evidence().find_map(|record| path(record, is_second));
+    let (first, second) = (find(false)?, find(true)?);
+    (first.replica != second.replica).then_some([first, second])
 }
 
-/// Draws the tags beside the two wires, as far as there is room.
-pub(in crate::stage) fn draw_tags(context: &Context<'_>, wires: &[Wire], signs: &mut Signs<'_>) {
-    let Some([first, second]) = ways(context) else {
+/// Draws the tags beside the two wires, as far as there is space.
+pub(in crate::stage) fn draw_tags(
+    context: &Context<'_>,
+    wires: &[Wire],
+    signs: &mut SignLayer<'_>,
+) {
+    let Some([first, second]) = paths(context) else {
         return;
     };
-    let [first_word, then_word] = screen::first_and_then();
-    for (way, tone, words) in [
-        (
-            first,
-            "t-read",
-            [
-                tr!(context: "before a value that was read", "first: newer"),
-                first_word,
-            ],
-        ),
-        (
-            second,
-            "t-bad",
-            [
-                tr!(context: "before a value that was read", "then: older"),
-                then_word,
-            ],
-        ),
+    let [first_word, then_word] = first_and_then();
+    let newer = tr!(context: "before a value that was read", "first: newer");
+    let older = tr!(context: "before a value that was read", "then: older");
+    for (read, tone, prefixes) in [
+        (first, "t-read", [newer, first_word]),
+        (second, "t-bad", [older, then_word]),
     ] {
-        let ends = [way.asker, Place::Node(way.copy)];
-        let Some(wire) = wires
-            .iter()
-            .find(|wire| ends.contains(&wire.from) && ends.contains(&wire.to))
-        else {
+        let ends = [read.asker, Place::Node(read.replica)];
+        let has_ends = |wire: &&Wire| ends.contains(&wire.from) && ends.contains(&wire.to);
+        let Some(wire) = wires.iter().find(has_ends) else {
             continue;
         };
-        let along =
-            [0.3, 0.4, 0.5, 0.6, 0.7].map(|share| Rect::around(wire.curve.at(share), 1.0, 1.0));
-        let wish = Wish {
-            at: &along,
+        let target = Target {
+            anchors: &[0.3, 0.4, 0.5, 0.6, 0.7].map(|t| Rect::around(wire.curve.at(t), 1.0, 1.0)),
             towards: wire.curve.at(0.5),
-            rivals: &[],
-            urgency: Urgency::Raised,
+            neighbours: &[],
+            priority: Priority::Raised,
         };
-        let sizes = words.map(|word| signs.pen.value_tag_size(word, &way.value.0));
-        if let Some(spot) = signs.take(&wish, &sizes) {
-            signs
-                .pen
-                .value_tag(("of-read", tone), &spot, words[spot.form], &way.value);
+        let variants = prefixes.map(|prefix| signs.pen.value_tag_size(prefix, &read.value.text));
+        if let Some(placement) = signs.place(&target, &variants) {
+            let (pen, prefix) = (&mut signs.pen, prefixes[placement.variant]);
+            placement.draw_tether(pen, tone);
+            pen.value_tag(("of-read", tone), placement.rect, prefix, &read.value);
         }
     }
 }

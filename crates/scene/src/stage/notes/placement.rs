@@ -1,0 +1,139 @@
+//! Chooses which of the ranked notes are shown, and finds space for each beside its owner.
+//!
+//! The first note that finds space is drawn in full. After it, a limited number of indicators are drawn in brief, and so is
+//! every [`NoteKind::Always`].
+
+use replication::primitives::ids::Place;
+use replication::run::Role;
+use replication::scenario::ReadPolicy;
+
+use super::drawing;
+use super::note::{Note, NoteKind};
+use crate::shapes::geometry::Rect;
+use crate::shapes::shape::Shape;
+use crate::shapes::tone::Tone;
+use crate::stage::context::Context;
+use crate::stage::picture::Actor;
+use crate::stage::signs::{Obstacle, Priority, SignLayer, Target};
+
+/// A stage gets one indicator for so many square pixels. More would hide the replicas on a phone.
+const AREA_PER_INDICATOR: f64 = 50_000.0;
+
+/// The limit on different subjects whose indicators are drawn at once.
+const SUBJECTS_MAX: usize = 2;
+
+/// Notes avoid wires that may appear later only if there are at most so many pairs of ends.
+const LIKELY_WIRES_MAX: usize = 25;
+
+/// A note that may be shown.
+pub(super) struct Candidate<'a> {
+    /// The index of its node or person among the actors.
+    pub owner: usize,
+    pub note: &'a Note,
+}
+
+/// Adds the shapes of the chosen `candidates` to their owners. `actors` are the nodes, followed by the people.
+pub(super) fn place(
+    context: &Context<'_>,
+    actors: &mut [&mut Actor],
+    candidates: &[Candidate<'_>],
+    signs: &mut SignLayer<'_>,
+) {
+    let layout = context.layout;
+    avoid_likely_wires(context, actors, signs);
+    let footprints: Vec<Vec<Rect>> = actors.iter().map(|actor| footprint(actor)).collect();
+    let indicators_max = (layout.stage.w * layout.stage.h / AREA_PER_INDICATOR) as usize;
+    // In a close row, a second note would stand below another replica.
+    let is_crowded = layout.is_top_down && layout.cast.replicas > 4;
+    // The owners that take no further indicator, and the subjects of the indicators so far.
+    let (mut busy_owners, mut subjects) = (Vec::new(), Vec::new());
+    let mut is_full = true;
+    for &Candidate { owner, note } in candidates {
+        let is_indicator = matches!(note.kind, NoteKind::Indicator | NoteKind::Transient);
+        let is_within_limits = !(is_crowded && note.kind == NoteKind::Transient)
+            && busy_owners.len() < indicators_max
+            && !busy_owners.contains(&owner)
+            && (subjects.len() < SUBJECTS_MAX || subjects.contains(&note.subject));
+        let is_chosen =
+            is_full || (is_indicator && is_within_limits) || note.kind == NoteKind::Always;
+        if !is_chosen {
+            continue;
+        }
+        let actor = &mut actors[owner];
+        let mut anchors = footprints[owner].clone();
+        // In a column of people, the side of one's screen is just below the person above.
+        if let Place::Client(client) = actor.place
+            && !layout.is_top_down
+        {
+            let screen = layout.people[usize::from(client.0)].screen;
+            anchors.retain(|part| !screen.grown(1.0).holds(*part));
+        }
+        let others = [&footprints[..owner], &footprints[owner + 1..]].concat();
+        // What has always been there is not worth hiding a wire.
+        let is_static = is_indicator && note.since_us == 0;
+        let priority = if is_static && (is_full || note.tone != Tone::Warn) {
+            Priority::Normal
+        } else if is_full {
+            Priority::High
+        } else {
+            Priority::Raised
+        };
+        let target = Target {
+            anchors: &anchors,
+            towards: actor.rect.centre(),
+            neighbours: &others.concat(),
+            priority,
+        };
+        let shapes = drawing::draw(note, is_full, &target, signs);
+        if shapes.is_empty() {
+            continue;
+        }
+        actor.shapes.extend(shapes);
+        // A person has too little space for two notes. The second one would seem to belong to a replica.
+        if !is_full || owner >= layout.nodes.len() {
+            busy_owners.push(owner);
+        }
+        if is_indicator && !subjects.contains(&note.subject) {
+            subjects.push(note.subject);
+        }
+        is_full = false;
+    }
+}
+
+/// The rectangles that a note may point at: an actor's body, and what is drawn next to it.
+fn footprint(actor: &Actor) -> Vec<Rect> {
+    let mut parts = vec![actor.rect];
+    for part in actor.shapes.iter().filter_map(Shape::bounds) {
+        if !parts.iter().any(|known| known.holds(part)) {
+            parts.push(part);
+        }
+    }
+    parts
+}
+
+/// A note should not have to move when somebody reads from another replica, or when replicas ask each other for votes.
+fn avoid_likely_wires(context: &Context<'_>, actors: &[&mut Actor], signs: &mut SignLayer<'_>) {
+    let (moment, layout) = (context.moment, context.layout);
+    let (nodes, people) = actors.split_at(layout.nodes.len());
+    let replicas = &nodes[..layout.cast.replicas];
+    let reads_followers =
+        !moment.is_leaderless() && moment.run.settings().reads != ReadPolicy::Leader;
+    let may_vote = (moment.has_logs() && moment.has_fault())
+        || moment.replicas().any(|node| node.role == Role::Candidate);
+    for (senders, is_likely) in [(people, reads_followers), (replicas, may_vote)] {
+        if !is_likely || senders.len() * replicas.len() > LIKELY_WIRES_MAX {
+            continue;
+        }
+        for sender in senders {
+            for replica in replicas {
+                let (from, to) = (sender.place, replica.place);
+                if to < from
+                    && moment.structure.region_of(from) == moment.structure.region_of(to)
+                    && let Some(curve) = layout.route(from, to)
+                {
+                    signs.avoid_curve(curve, Obstacle::LikelyWire);
+                }
+            }
+        }
+    }
+}
