@@ -9,17 +9,18 @@ use crate::shapes::tone::Hue;
 
 /// How the values of a [`Moment`] look, in every picture.
 pub(crate) trait Appearance {
-    /// The colour of a write. Where stale values are amber, no write is yellow.
+    /// Returns the colour of a write. Where stale values are amber, no write is yellow.
     fn hue(&self, write: WriteId) -> Hue;
 
-    /// The class that gives something the colour of a write, or the grey of no write.
+    /// Returns the CSS class of a write's colour, or that of grey for no write.
     fn hue_class(&self, write: Option<WriteId>) -> &'static str;
 
-    /// "room: Alice" or "balance − $60", or only the value if that would be wider than `room`, in type of size 1.
-    fn fitted_value_label(&self, key: KeyId, value: String, room: f64) -> String;
+    /// Returns a value with its key, as in "balance − $60", or only the value if that would be wider than `available_em` ems.
+    fn fitted_value_label(&self, key: KeyId, value: String, available_em: f64) -> String;
 
-    /// The colour of a value that was read: amber if, within so many records, a writer has heard "done" for a newer one.
-    fn hue_of_answer(&self, key: KeyId, held: Held, happened: usize) -> Option<Hue>;
+    /// Returns the colour of a value that was read. It is amber (stale) if a newer write was acknowledged to its client within the
+    /// first `record_count` records.
+    fn hue_of_answer(&self, key: KeyId, held: Held, record_count: usize) -> Option<Hue>;
 }
 
 impl Appearance for Moment<'_> {
@@ -34,21 +35,21 @@ impl Appearance for Moment<'_> {
         hue_class_or_grey(write.map(|write| self.hue(write)))
     }
 
-    fn fitted_value_label(&self, key: KeyId, value: String, room: f64) -> String {
+    fn fitted_value_label(&self, key: KeyId, value: String, available_em: f64) -> String {
         self.with_key_label(key, &value)
-            .filter(|whole| width(whole, Face::Title, 1.0) <= room)
+            .filter(|label| width(label, Face::Title, 1.0) <= available_em)
             .unwrap_or(value)
     }
 
-    fn hue_of_answer(&self, key: KeyId, held: Held, happened: usize) -> Option<Hue> {
-        if self.is_marked_stale(key, held, happened) {
+    fn hue_of_answer(&self, key: KeyId, held: Held, record_count: usize) -> Option<Hue> {
+        if self.is_marked_stale(key, held, record_count) {
             return Some(Hue::STALE);
         }
         held.write.map(|write| self.hue(write))
     }
 }
 
-/// The class that gives something a colour, or the grey of no write.
+/// Returns the CSS class of a colour, or that of grey for no write.
 pub(crate) fn hue_class_or_grey(hue: Option<Hue>) -> &'static str {
     hue.map_or("v-none", Hue::class)
 }

@@ -1,4 +1,4 @@
-//! What is kept between two pictures of a run: its index, its narration and the layout of its stage.
+//! The cache that is kept between two pictures of a run: the run's index, its narration, and the layout of its stage.
 
 use std::cell::RefCell;
 use std::ops::{Deref, DerefMut};
@@ -15,26 +15,26 @@ use crate::stage::layout::{Cast, Layout};
 #[derive(Clone, Debug, Default)]
 pub struct SceneIndex {
     narration: NarrationIndex,
-    /// What the writer's screen compares its wait with.
+    /// The baseline that the stopwatch on a writer's screen compares its wait with.
     pub earlier_wait: Option<EarlierWait>,
-    /// The positions on the last stage. The next stage uses them again.
-    placed: RefCell<Option<Placed>>,
+    /// The layout of the last stage. The next stage reuses it if it has the same participants and size.
+    cached_layout: RefCell<Option<CachedLayout>>,
 }
 
-/// How long a write took in the run before a change.
+/// How long a write took in the previous run, before the user changed something.
 #[derive(Clone, Debug)]
 pub struct EarlierWait {
-    /// The write, which has the same number in both runs.
+    /// The write, which has the same ID in both runs.
     pub op: OpId,
     /// The name of that run, such as "Async".
     pub name: &'static str,
-    /// The time until its client heard "done", in microseconds.
+    /// The time until the client got its acknowledgement, in microseconds.
     pub us: u64,
 }
 
-/// A layout, and the size of its stage.
 #[derive(Clone, Debug)]
-struct Placed {
+struct CachedLayout {
+    /// The width and the height of the stage.
     size: (f64, f64),
     layout: Rc<Layout>,
 }
@@ -45,27 +45,31 @@ impl SceneIndex {
         SceneIndex::default()
     }
 
-    /// Offers the positions of another run's stage of this size. They are used if the same places take part.
+    /// Caches the layout of another run's stage of this size. It is used if the same clients and nodes take part.
     pub(crate) fn offer(&mut self, layout: &Rc<Layout>, size: (f64, f64)) {
         let layout = Rc::clone(layout);
-        self.placed = RefCell::new(Some(Placed { size, layout }));
+        self.cached_layout = RefCell::new(Some(CachedLayout { size, layout }));
     }
 
-    /// Takes over the positions of the run that this one replaces, so that no wire has to be routed again.
+    /// Takes over the layout of the run that this one replaces, so that no wire has to be routed again.
     pub fn inherit_layout(&mut self, replaced: &SceneIndex) {
-        self.placed.clone_from(&replaced.placed);
+        self.cached_layout.clone_from(&replaced.cached_layout);
     }
 
-    /// The positions on a stage of this size.
-    pub(crate) fn layout(&self, cast: Cast, size: (f64, f64)) -> Rc<Layout> {
-        let mut last = self.placed.borrow_mut();
-        if let Some(last) = &*last
-            && (last.layout.cast, last.size) == (cast, size)
+    /// Returns the layout of a stage with these participants and this size, from the cache if possible.
+    pub(crate) fn layout(
+        &self,
+        participants: Cast,
+        size @ (width, height): (f64, f64),
+    ) -> Rc<Layout> {
+        let mut cache = self.cached_layout.borrow_mut();
+        if let Some(cached) = &*cache
+            && (cached.layout.cast, cached.size) == (participants, size)
         {
-            return Rc::clone(&last.layout);
+            return Rc::clone(&cached.layout);
         }
-        let layout = Rc::new(Layout::of(cast, size.0, size.1));
-        *last = Some(Placed {
+        let layout = Rc::new(Layout::of(participants, width, height));
+        *cache = Some(CachedLayout {
             size,
             layout: Rc::clone(&layout),
         });

@@ -1,71 +1,107 @@
-//! The parts of a diagram, each with its position.
+//! A finished space-time diagram, and its parts. Positions are in pixels.
 
 use replication::primitives::ids::Place;
 use replication::trace::Seq;
 
-use super::axis::{Axis, Window};
-use super::things::PointerTarget;
-use crate::shapes::geometry::{Point, Rect};
-use crate::shapes::shape::Shape;
+use super::arrow::{Slant, joined};
+use super::axis::Axis;
+use crate::shapes::geometry::{Point, Rect, path};
+use crate::shapes::shape::{Form, Shape};
 
-/// A space-time diagram. From the bottom up, it is drawn as its ground, its lines, its bars and its texts.
+/// The radius of the handle at the foot of the cursor.
+const HANDLE_RADIUS: f64 = 4.0;
+
+/// A space-time diagram. It is painted in this order: background, arrows, bars, texts.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Diagram {
-    /// Its width.
+    /// The width.
     pub width: f64,
-    /// Its height.
+    /// The height.
     pub height: f64,
-    /// The area of the axis. The lanes reach a little further.
+    /// The area that the axis spans. The lanes reach a little further.
     pub plot: Rect,
-    /// Where moments are in it.
+    /// Maps times to positions within the plot.
     pub axis: Axis,
     /// The lanes, from the top down.
     pub lanes: Vec<Lane>,
-    /// Regions, periods with a problem or a leader, and the lanes in their colours.
+    /// The background: regions, the bands of faults and leaders, and the lanes in their colours.
     pub ground: Vec<Shape>,
-    /// Messages.
+    /// The arrows of the messages.
     pub lines: Vec<Slant>,
-    /// Operations, and other marks that cover the lines.
+    /// The bars of the operations, and other marks that cover the arrows.
     pub bars: Vec<Shape>,
-    /// All words.
+    /// All labels.
     pub texts: Vec<DiagramText>,
-    /// What can be pointed at besides messages, from the bottom up.
-    pub(super) areas: Vec<(PointerTarget, Rect)>,
+    /// What can be pointed at besides messages. Later areas cover earlier ones.
+    pub(super) hit_areas: Vec<(PointerTarget, Rect)>,
 }
 
-/// A place's lane.
+/// The horizontal line of a client or a node.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Lane {
-    /// The place.
+    /// The client or the node.
     pub place: Place,
-    /// Its vertical position.
+    /// The vertical position.
     pub y: f64,
 }
 
-/// A message, as an arrow.
-#[derive(Clone, Debug, PartialEq)]
-pub struct Slant {
-    /// The record of its sending, which is its key. For a hand-over, the record in which its receiver begins.
-    pub seq: Seq,
-    /// When it left, and when it arrived or was lost.
-    pub during: Window,
-    /// Where it leaves, or enters the picture.
-    pub from: Point,
-    /// Where it ends, or leaves the picture.
-    pub to: Point,
-    /// The class of its colour.
-    pub colour: &'static str,
-    /// Whether it is lost. Then it ends with a cross, beside the lane that misses it.
-    pub lost: bool,
-    /// The length of its head.
-    pub head: f64,
-}
-
-/// Words in a diagram.
+/// A label in a diagram.
 #[derive(Clone, Debug, PartialEq)]
 pub struct DiagramText {
-    /// From when on they are true, in microseconds.
+    /// From when on the label is true, in microseconds.
     pub at_us: u64,
-    /// The words, with their position and look.
+    /// The text, with its position and its CSS classes.
     pub shape: Shape,
+}
+
+/// What can be pointed at in a diagram.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum DiagramItem {
+    /// A message, by the record that sent it.
+    Message(Seq),
+    /// An event on a lane, or the start of a band there, by its record.
+    Event(Seq),
+    /// A violation, by its index in the run.
+    Violation(usize),
+}
+
+/// An item with its time and position.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct PointerTarget {
+    /// The item.
+    pub what: DiagramItem,
+    /// When it happened, in microseconds.
+    pub at_us: u64,
+    /// The point that its description is attached to.
+    pub at: Point,
+}
+
+impl Diagram {
+    /// Returns all shapes but the labels, in painting order.
+    pub fn shapes(&self) -> Vec<Shape> {
+        let arrows = joined(self.lines.iter());
+        [self.ground.clone(), arrows, self.bars.clone()].concat()
+    }
+
+    /// Returns the shapes of the labels that are true at a time.
+    pub fn words(&self, now_us: u64) -> Vec<Shape> {
+        let texts = self.texts.iter().filter(|text| text.at_us <= now_us);
+        texts.map(|text| text.shape.clone()).collect()
+    }
+
+    /// Returns the x of a time. One outside the window is at an edge of the plot.
+    pub fn x(&self, us: u64) -> f64 {
+        self.plot.x + self.axis.share(us) * self.plot.w
+    }
+
+    /// Returns the line of the cursor at a time, with its handle. Empty if the time is outside the window.
+    pub fn cursor(&self, now_us: u64) -> Vec<Shape> {
+        if !self.axis.window().holds(now_us) {
+            return Vec::new();
+        }
+        let foot = Point::new(self.x(now_us), self.plot.bottom() - HANDLE_RADIUS);
+        let line = path("M# #V#", &[foot.x, self.plot.y, foot.y]);
+        let handle = Shape::new("cursor-hold", Form::Circle(foot, HANDLE_RADIUS));
+        vec![Shape::path("cursor-line", line), handle]
+    }
 }

@@ -1,13 +1,13 @@
-//! Points, rectangles, and the kind of curve that wires and messages follow.
+//! Points, rectangles, the curves that wires and messages follow, and the text of SVG paths.
 //!
 //! Units are CSS pixels of the stage, with the origin at its top left.
 
 /// A point.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub struct Point {
-    /// To the right.
+    /// The distance from the left edge.
     pub x: f64,
-    /// Down.
+    /// The distance from the top edge.
     pub y: f64,
 }
 
@@ -28,13 +28,13 @@ impl Point {
     }
 }
 
-/// The length of a step by `dx`, `dy`.
+/// The length of the vector `dx`, `dy`.
 pub fn length(dx: f64, dy: f64) -> f64 {
     (dx * dx + dy * dy).sqrt()
 }
 
-/// The `d` of an SVG path. Each `#` of the template is replaced with the next number, rounded to a tenth of a pixel.
-/// The eye can't see more.
+/// Returns SVG path data (the attribute `d`). Each `#` of the template is replaced with the next number, rounded to a tenth of
+/// a pixel, which is as much as the eye can see.
 pub fn path(template: &str, numbers: &[f64]) -> String {
     let mut path = String::new();
     let mut numbers = numbers.iter();
@@ -49,7 +49,7 @@ pub fn path(template: &str, numbers: &[f64]) -> String {
     path
 }
 
-/// A number with at most one decimal. This needs less code than printing any float.
+/// Formats a number with at most one decimal. This compiles to less code than the general formatting of floats.
 pub fn tenths(number: f64) -> String {
     let tenths = (number * 10.0).round_ties_even() as i64;
     let sign = if tenths < 0 { "-" } else { "" };
@@ -60,16 +60,16 @@ pub fn tenths(number: f64) -> String {
     }
 }
 
-/// An upright rectangle.
+/// An axis-aligned rectangle.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub struct Rect {
-    /// Its left edge.
+    /// The left edge.
     pub x: f64,
-    /// Its top edge.
+    /// The top edge.
     pub y: f64,
-    /// Its width.
+    /// The width.
     pub w: f64,
-    /// Its height.
+    /// The height.
     pub h: f64,
 }
 
@@ -89,9 +89,9 @@ impl Rect {
         }
     }
 
-    /// The smallest rectangle that holds two points.
-    pub(crate) fn spanning(one: Point, other: Point) -> Self {
-        Rect::around(one, 0.0, 0.0).joined(Rect::around(other, 0.0, 0.0))
+    /// The smallest rectangle that contains two points.
+    pub(crate) fn spanning(a: Point, b: Point) -> Self {
+        Rect::around(a, 0.0, 0.0).joined(Rect::around(b, 0.0, 0.0))
     }
 
     /// The distance between the nearest points of two rectangles.
@@ -101,7 +101,7 @@ impl Rect {
         length(dx.max(0.0), dy.max(0.0))
     }
 
-    /// Its point that is nearest to another point.
+    /// The point of the rectangle that is nearest to another point.
     pub fn closest(self, to: Point) -> Point {
         Point::new(
             to.x.min(self.right()).max(self.x),
@@ -109,44 +109,44 @@ impl Rect {
         )
     }
 
-    /// Its centre.
+    /// The centre.
     pub fn centre(self) -> Point {
         Point::new(self.x + self.w / 2.0, self.y + self.h / 2.0)
     }
 
-    /// Its right edge.
+    /// The x of the right edge.
     pub fn right(self) -> f64 {
         self.x + self.w
     }
 
-    /// Its bottom edge.
+    /// The y of the bottom edge.
     pub fn bottom(self) -> f64 {
         self.y + self.h
     }
 
-    /// The same rectangle, `by` larger on each side.
-    pub fn grown(self, by: f64) -> Rect {
+    /// Returns the rectangle enlarged by `margin` on each side.
+    pub fn grown(self, margin: f64) -> Rect {
         Rect {
-            x: self.x - by,
-            y: self.y - by,
-            w: self.w + 2.0 * by,
-            h: self.h + 2.0 * by,
+            x: self.x - margin,
+            y: self.y - margin,
+            w: self.w + 2.0 * margin,
+            h: self.h + 2.0 * margin,
         }
     }
 
-    /// The same rectangle, `dx` smaller at the left and right, and `dy` smaller at the top and bottom.
+    /// Returns the rectangle shrunk by `dx` at the left and right, and by `dy` at the top and bottom.
     pub fn inset(self, dx: f64, dy: f64) -> Rect {
         Rect::around(self.centre(), self.w - 2.0 * dx, self.h - 2.0 * dy)
     }
 
-    /// One cell of a grid that fills it. The cells are numbered row by row.
-    pub fn cell(self, columns: usize, rows: usize, number: usize) -> Rect {
+    /// One cell of a grid that fills the rectangle. The cells are numbered row by row.
+    pub fn cell(self, columns: usize, rows: usize, index: usize) -> Rect {
         let (w, h) = (self.w / columns as f64, self.h / rows as f64);
-        let (column, row) = (number % columns, number / columns);
+        let (column, row) = (index % columns, index / columns);
         Rect::new(self.x + column as f64 * w, self.y + row as f64 * h, w, h)
     }
 
-    /// The smallest rectangle that holds both.
+    /// The smallest rectangle that contains both.
     pub fn joined(self, other: Rect) -> Rect {
         let (x, y) = (self.x.min(other.x), self.y.min(other.y));
         let (right, bottom) = (
@@ -156,7 +156,7 @@ impl Rect {
         Rect::new(x, y, right - x, bottom - y)
     }
 
-    /// The part of it that is inside another one.
+    /// The part that two rectangles have in common.
     pub fn within(self, other: Rect) -> Rect {
         let (x, y) = (self.x.max(other.x), self.y.max(other.y));
         let (right, bottom) = (
@@ -194,11 +194,11 @@ impl Rect {
 /// A quadratic Bézier curve, which wires and messages follow.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub struct Curve {
-    /// Where it begins.
+    /// The start point.
     pub from: Point,
-    /// What it bends towards.
+    /// The control point, towards which the curve bends.
     pub bend: Point,
-    /// Where it ends.
+    /// The end point.
     pub to: Point,
 }
 
@@ -213,20 +213,24 @@ impl Curve {
         )
     }
 
-    /// So many rectangles that cover it, one after the other.
+    /// Splits the curve into `count` pieces, and returns the rectangle between the ends of each.
     pub fn pieces(self, count: u8) -> impl Iterator<Item = Rect> {
-        let at = move |i: u8| self.at(f64::from(i) / f64::from(count));
-        (0..count).map(move |i| Rect::spanning(at(i), at(i + 1)))
+        let point = move |i: u8| self.at(f64::from(i) / f64::from(count));
+        (0..count).map(move |i| Rect::spanning(point(i), point(i + 1)))
     }
 
-    /// The same curve somewhere else.
+    /// Returns the curve moved by `dx`, `dy`.
     #[must_use]
     pub fn moved(self, dx: f64, dy: f64) -> Curve {
-        let [from, bend, to] = [self.from, self.bend, self.to].map(|at| at.moved(dx, dy));
-        Curve { from, bend, to }
+        let [from, control, to] = [self.from, self.bend, self.to].map(|point| point.moved(dx, dy));
+        Curve {
+            from,
+            bend: control,
+            to,
+        }
     }
 
-    /// The same curve the other way round.
+    /// Returns the curve in the opposite direction.
     pub fn reversed(self) -> Curve {
         Curve {
             from: self.to,
@@ -235,60 +239,60 @@ impl Curve {
         }
     }
 
-    /// The same curve, moved and flattened only as much as it needs to stay in a rectangle.
-    pub fn within(self, room: Rect) -> Curve {
-        let Curve { from, bend, to } = self;
-        let x = kept_between([from.x, bend.x, to.x], room.x, room.right());
-        let y = kept_between([from.y, bend.y, to.y], room.y, room.bottom());
+    /// Returns the curve, moved and flattened only as much as it needs to stay in a rectangle.
+    pub fn within(self, bounds: Rect) -> Curve {
+        let (from, control, to) = (self.from, self.bend, self.to);
+        let xs = clamp_coordinates([from.x, control.x, to.x], bounds.x, bounds.right());
+        let ys = clamp_coordinates([from.y, control.y, to.y], bounds.y, bounds.bottom());
+        let [from, control, to] = [0, 1, 2].map(|i| Point::new(xs[i], ys[i]));
         Curve {
-            from: Point::new(x[0], y[0]),
-            bend: Point::new(x[1], y[1]),
-            to: Point::new(x[2], y[2]),
+            from,
+            bend: control,
+            to,
         }
     }
 
-    /// The two parts that are left if about `by` is removed on either side of the curve's middle.
-    pub fn parted(self, by: f64) -> (Curve, Curve) {
-        let length = self.from.distance(self.bend) + self.bend.distance(self.to);
+    /// Returns the two parts that are left if about `half_gap` is removed on either side of the curve's middle.
+    pub fn parted(self, half_gap: f64) -> (Curve, Curve) {
+        // The curve's length is about the mean of these two.
+        let polygon = self.from.distance(self.bend) + self.bend.distance(self.to);
         let chord = self.from.distance(self.to);
-        let part = (2.0 * by / (length + chord).max(1e-9)).min(0.3);
-        (self.between(0.0, 0.5 - part), self.between(0.5 + part, 1.0))
+        let dt = (2.0 * half_gap / (polygon + chord).max(1e-9)).min(0.3);
+        (self.between(0.0, 0.5 - dt), self.between(0.5 + dt, 1.0))
     }
 
-    /// The part of the curve between two of its points.
+    /// Returns the part of the curve between two values of `t`.
     pub(crate) fn between(self, from: f64, to: f64) -> Curve {
-        let mix =
+        let lerp =
             |a: Point, b: Point, t: f64| Point::new(a.x + (b.x - a.x) * t, a.y + (b.y - a.y) * t);
-        // De Casteljau: the new bend lies on the line of the first half, cut at the other end.
-        let bend = mix(
-            mix(self.from, self.bend, from),
-            mix(self.bend, self.to, from),
+        // De Casteljau: the new control point is on the tangent at `from`, at the fraction `to` of it.
+        let control = lerp(
+            lerp(self.from, self.bend, from),
+            lerp(self.bend, self.to, from),
             to,
         );
         Curve {
             from: self.at(from),
-            bend,
+            bend: control,
             to: self.at(to),
         }
     }
 
-    /// As the `d` of an SVG path.
+    /// Returns the curve as SVG path data.
     pub fn path(&self) -> String {
-        let Curve { from, bend, to } = self;
-        path(
-            "M# #Q# # # #",
-            &[from.x, from.y, bend.x, bend.y, to.x, to.y],
-        )
+        let (from, control, to) = (self.from, self.bend, self.to);
+        let numbers = [from.x, from.y, control.x, control.y, to.x, to.y];
+        path("M# #Q# # # #", &numbers)
     }
 }
 
-/// One coordinate of a curve's three points, changed so that the curve stays between `low` and `high`.
-fn kept_between([from, bend, to]: [f64; 3], low: f64, high: f64) -> [f64; 3] {
+/// Changes one coordinate of a curve's three points so that the curve stays between `low` and `high`.
+fn clamp_coordinates([from, control, to]: [f64; 3], low: f64, high: f64) -> [f64; 3] {
     let (from, to) = (from.min(high).max(low), to.min(high).max(low));
-    // With its bend this far beyond a limit, the curve touches that limit.
+    // With its control point this far beyond a limit, the curve touches that limit.
     let beyond = |limit: f64| ((from - limit) * (to - limit)).sqrt();
-    let bend = bend.min(high + beyond(high)).max(low - beyond(low));
-    [from, bend, to]
+    let control = control.min(high + beyond(high)).max(low - beyond(low));
+    [from, control, to]
 }
 
 #[cfg(test)]

@@ -1,8 +1,7 @@
-//! Labels, and an estimate of the width of their text. With it, a text can be made to fit without a screen to measure
-//! it.
+//! Labels, and an estimate of the width of their text. With it, text can be shortened or wrapped without a screen to measure it.
 //!
 //! The widths are those of DejaVu Sans, one of the widest fonts that a page may fall back to. Any other font leaves a
-//! little more room.
+//! little more space.
 
 use crate::shapes::geometry::{Point, Rect};
 use crate::shapes::tone::Tone;
@@ -10,34 +9,34 @@ use crate::shapes::tone::Tone;
 /// A text with its position.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Label {
-    /// The beginning, the middle or the end of its baseline.
+    /// A point on the baseline.
     pub at: Point,
-    /// Which of these the point is.
+    /// Whether that point is at the start, the middle or the end of the text.
     pub anchor: TextAnchor,
-    /// The text, already shortened to its room.
+    /// The text, already shortened to the available width.
     pub text: String,
-    /// Its font.
+    /// The font weight.
     pub face: Face,
-    /// Its font size in pixels.
+    /// The font size in pixels.
     pub size: f64,
-    /// Its colour.
+    /// The colour.
     pub tone: Tone,
 }
 
-/// What a label's point refers to.
+/// The part of a text that is at its position, like SVG's `text-anchor`.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum TextAnchor {
-    /// The beginning of the text.
+    /// The start of the text.
     #[default]
     Start,
-    /// Its middle.
+    /// The middle of the text.
     Middle,
-    /// Its end.
+    /// The end of the text.
     End,
 }
 
 impl TextAnchor {
-    /// What SVG calls it.
+    /// Returns the value of SVG's attribute `text-anchor`.
     pub fn name(self) -> &'static str {
         match self {
             TextAnchor::Start => "start",
@@ -47,46 +46,55 @@ impl TextAnchor {
     }
 }
 
-/// The style of a label's text. The class is [`Face::class`].
+/// The font weight of a label.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Face {
-    /// A name: semi-bold.
+    /// Semi-bold, as for names.
     Title,
-    /// Plain.
+    /// Regular.
     #[default]
     Plain,
 }
 
 impl Face {
-    /// Its class in style sheets.
+    /// Returns the CSS class.
     pub fn class(self) -> &'static str {
         match self {
             Face::Title => "f-title",
             Face::Plain => "f-plain",
         }
     }
+
+    /// Returns the face of a text with these CSS classes, of which the face's own is the first.
+    pub(crate) fn of_classes(classes: &str) -> Face {
+        if classes.starts_with(Face::Title.class()) {
+            Face::Title
+        } else {
+            Face::Plain
+        }
+    }
 }
 
-/// The width of `text` in pixels.
+/// Returns the estimated width of `text` in pixels, at a font size.
 pub fn width(text: &str, face: Face, size: f64) -> f64 {
-    let em: f64 = match face {
-        Face::Plain => text.chars().map(em).sum(),
-        // This is semi-bold. A font without that weight uses bold.
-        Face::Title => text.chars().map(em).sum::<f64>() * 1.13,
-    };
-    em * size
+    /// How much wider bold text is. A font without semi-bold uses bold.
+    const BOLD_FACTOR: f64 = 1.13;
+    let regular_em: f64 = text.chars().map(char_width_em).sum();
+    match face {
+        Face::Plain => regular_em * size,
+        Face::Title => regular_em * BOLD_FACTOR * size,
+    }
 }
 
-/// `text`, or as much of it as fits into `room` pixels, with an ellipsis.
-pub fn fit(text: &str, face: Face, size: f64, room: f64) -> String {
-    if width(text, face, size) <= room {
+/// Returns `text`, or as much of it as fits into `available_w` pixels, with an ellipsis.
+pub fn fit(text: &str, face: Face, size: f64, available_w: f64) -> String {
+    if width(text, face, size) <= available_w {
         return text.to_owned();
     }
     let mut kept: Vec<char> = text.chars().collect();
-    // Names often differ only in a number at their end.
-    let number = &text[text
-        .trim_end_matches(|next: char| next.is_ascii_digit())
-        .len()..];
+    // Names often differ only in a number at their end, so that is kept after the ellipsis.
+    let stem = text.trim_end_matches(|c: char| c.is_ascii_digit());
+    let number = &text[stem.len()..];
     let is_name = number.len() <= 3 && number != text && !text.contains(' ');
     while kept.pop().is_some() {
         let mut shorter: String = kept.iter().collect();
@@ -95,26 +103,26 @@ pub fn fit(text: &str, face: Face, size: f64, room: f64) -> String {
         if is_name && kept.len() > 2 {
             shorter.push_str(number);
         }
-        if width(&shorter, face, size) <= room {
+        if width(&shorter, face, size) <= available_w {
             return shorter;
         }
     }
     String::new()
 }
 
-/// `text` in lines that are at most `room` pixels wide. A word that is wider has a line of its own.
-pub fn lines(text: &str, face: Face, size: f64, room: f64) -> Vec<String> {
+/// Wraps `text` into lines that are at most `available_w` pixels wide. A word that is wider has a line of its own.
+pub fn lines(text: &str, face: Face, size: f64, available_w: f64) -> Vec<String> {
     let mut lines: Vec<String> = Vec::new();
     for mut rest in text.split_whitespace() {
         let mut space = " ";
         while !rest.is_empty() {
-            // A line may also end before a square character, unless that is a mark.
+            // A line may also break before a Chinese or Japanese character, but not before their punctuation.
             let mut later = rest.char_indices().skip(1);
-            let end = later.find(|(_, next)| matches!(next, '\u{3040}'..='\u{9fff}'));
+            let next_break = later.find(|(_, c)| matches!(c, '\u{3040}'..='\u{9fff}'));
             let word;
-            (word, rest) = rest.split_at(end.map_or(rest.len(), |(end, _)| end));
+            (word, rest) = rest.split_at(next_break.map_or(rest.len(), |(offset, _)| offset));
             match lines.last_mut() {
-                Some(line) if width(&format!("{line}{space}{word}"), face, size) <= room => {
+                Some(line) if width(&format!("{line}{space}{word}"), face, size) <= available_w => {
                     *line += space;
                     *line += word;
                 }
@@ -127,7 +135,7 @@ pub fn lines(text: &str, face: Face, size: f64, room: f64) -> Vec<String> {
 }
 
 impl Label {
-    /// A label in plain ink that begins at `at`.
+    /// A label in the default colour that starts at `at`.
     pub fn new(at: Point, text: impl Into<String>, face: Face, size: f64) -> Label {
         Label {
             at,
@@ -139,12 +147,12 @@ impl Label {
         }
     }
 
-    /// The same label with another anchor.
+    /// Returns the label with another anchor.
     pub fn anchored(self, anchor: TextAnchor) -> Label {
         Label { anchor, ..self }
     }
 
-    /// The same label in another colour.
+    /// Returns the label in another colour.
     pub fn toned(self, tone: Tone) -> Label {
         Label { tone, ..self }
     }
@@ -166,8 +174,8 @@ impl Label {
     }
 }
 
-/// A character's width as a part of the font size.
-fn em(c: char) -> f64 {
+/// A character's width in ems: as a fraction of the font size.
+fn char_width_em(c: char) -> f64 {
     match c {
         'i' | 'j' | 'l' | 'I' | 'J' | '\'' => 0.29,
         ' ' | '.' | ',' | '·' | '|' => 0.32,
@@ -186,9 +194,9 @@ fn em(c: char) -> f64 {
     }
 }
 
-/// Whether a caption's headline needs smaller type to fit above the stage.
+/// Whether a caption's headline needs a smaller font to fit above the stage.
 pub fn is_long_headline(headline: &str) -> bool {
-    /// The available width, in type of size 1.
+    /// The available width, in ems.
     const WIDTH_MAX: f64 = 29.0;
     width(headline, Face::Title, 1.0) > WIDTH_MAX
 }

@@ -1,4 +1,4 @@
-//! What every picture is made of: points, shapes, labels and the meaning of colours.
+//! What every picture is made of: geometry, symbols, labels, shapes, and colours that are named by their meaning.
 
 pub mod geometry;
 pub mod glyphs;

@@ -1,7 +1,7 @@
 //! Shapes, from which every picture is made.
 //!
 //! A renderer only translates shapes and decides nothing: the page makes elements, a worker draws on a canvas, and
-//! the recording writes text. The classes of a shape give it its colours.
+//! the export writes SVG text. The CSS classes of a shape give it its colours.
 
 use std::borrow::Cow;
 use std::fmt::Write;
@@ -11,112 +11,109 @@ use text::escape;
 use crate::shapes::geometry::{Point, Rect, tenths};
 use crate::shapes::label::{Face, Label, TextAnchor};
 
-/// A shape with its classes.
+/// A shape with its CSS classes.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Shape {
-    /// Its classes in style sheets.
+    /// The CSS classes, separated by spaces.
     pub class: Cow<'static, str>,
-    /// Its kind, position and size.
+    /// The kind, position and size.
     pub form: Form,
 }
 
 /// The kind, position and size of a shape.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Form {
-    /// An upright rectangle with round corners of this radius.
+    /// An axis-aligned rectangle, and the radius of its corners.
     Rect(Rect, f64),
-    /// A circle of this radius.
+    /// A circle: its centre and its radius.
     Circle(Point, f64),
-    /// The `d` of a path.
+    /// SVG path data (the attribute `d`).
     Path(String),
-    /// Text of this size. The point is the middle or an end of its baseline.
+    /// A point on the baseline, the part of the text that is there, the font size, and the text.
     Text(Point, TextAnchor, f64, String),
 }
 
 impl Shape {
-    /// A shape of these classes.
+    /// A shape with these classes.
     pub fn new(class: impl Into<Cow<'static, str>>, form: Form) -> Shape {
         let class = class.into();
         Shape { class, form }
     }
 
-    /// The `d` of a path.
-    pub fn path(class: impl Into<Cow<'static, str>>, d: impl Into<String>) -> Shape {
-        Shape::new(class, Form::Path(d.into()))
+    /// A path with these classes and this SVG path data.
+    pub fn path(class: impl Into<Cow<'static, str>>, data: impl Into<String>) -> Shape {
+        Shape::new(class, Form::Path(data.into()))
     }
 
-    /// The rectangle that it covers, roughly; `None` for a path.
+    /// Returns the rectangle that the shape roughly covers, or `None` for a path.
     pub fn bounds(&self) -> Option<Rect> {
         match &self.form {
-            Form::Rect(at, _) => Some(*at),
-            Form::Circle(at, radius) => Some(Rect::around(*at, 2.0 * radius, 2.0 * radius)),
-            Form::Text(at, anchor, size, words) => {
-                let is_bold = self.class.starts_with(Face::Title.class());
-                let face = if is_bold { Face::Title } else { Face::Plain };
-                Some(
-                    Label::new(*at, &**words, face, *size)
-                        .anchored(*anchor)
-                        .bounds(),
-                )
+            Form::Rect(rect, _) => Some(*rect),
+            Form::Circle(centre, radius) => Some(Rect::around(*centre, 2.0 * radius, 2.0 * radius)),
+            Form::Text(at, anchor, size, text) => {
+                let label = Label::new(*at, &**text, Face::of_classes(&self.class), *size);
+                Some(label.anchored(*anchor).bounds())
             }
-            _ => None,
+            Form::Path(_) => None,
         }
     }
 
-    /// Its SVG element and attributes, and its text.
+    /// Returns the shape as an SVG element: the name of its tag, its attributes, and its text content.
     pub fn element(&self) -> (&'static str, Vec<(&'static str, Cow<'_, str>)>, &str) {
         let mut attributes = vec![("class", Cow::from(&*self.class))];
-        // Attributes that are 0 may be left out.
-        let mut number = |name, length| match tenths(length) {
-            zero if zero == "0" => {}
-            length => attributes.push((name, length.into())),
+        let mut add_length = |name, length| {
+            // Attributes that are 0 may be left out.
+            let value = tenths(length);
+            if value != "0" {
+                attributes.push((name, value.into()));
+            }
         };
-        let (name, words) = match &self.form {
-            Form::Rect(at, radius) => {
-                number("x", at.x);
-                number("y", at.y);
-                number("width", at.w);
-                number("height", at.h);
-                number("rx", *radius);
+        let (tag, content) = match &self.form {
+            Form::Rect(rect, radius) => {
+                add_length("x", rect.x);
+                add_length("y", rect.y);
+                add_length("width", rect.w);
+                add_length("height", rect.h);
+                add_length("rx", *radius);
                 ("rect", "")
             }
-            Form::Circle(at, radius) => {
-                number("cx", at.x);
-                number("cy", at.y);
-                number("r", *radius);
+            Form::Circle(centre, radius) => {
+                add_length("cx", centre.x);
+                add_length("cy", centre.y);
+                add_length("r", *radius);
                 ("circle", "")
             }
-            Form::Path(d) => {
-                attributes.push(("d", d.into()));
+            Form::Path(data) => {
+                attributes.push(("d", data.into()));
                 ("path", "")
             }
-            Form::Text(at, anchor, size, words) => {
-                number("x", at.x);
-                number("y", at.y);
-                number("font-size", *size);
+            Form::Text(at, anchor, size, text) => {
+                add_length("x", at.x);
+                add_length("y", at.y);
+                add_length("font-size", *size);
                 if *anchor != TextAnchor::Start {
                     attributes.push(("text-anchor", anchor.name().into()));
                 }
-                ("text", words.as_str())
+                ("text", text.as_str())
             }
         };
-        (name, attributes, words)
+        (tag, attributes, content)
     }
 
-    /// The beginning of its element as text, without the closing bracket, and its text.
+    /// Returns the markup of the SVG element: its opening tag without the angle brackets, and its escaped text content.
     pub(crate) fn head(&self) -> (String, String) {
-        let (name, attributes, words) = self.element();
-        let mut head = name.to_owned();
+        let (tag, attributes, content) = self.element();
+        let mut opening = tag.to_owned();
         for (name, value) in attributes {
             // Writing to a string can't fail.
-            let _ = write!(head, " {name}=\"{value}\"");
+            let _ = write!(opening, " {name}=\"{value}\"");
         }
-        (head, escape::markup(words))
+        (opening, escape::markup(content))
     }
 }
 
 impl Label {
-    /// The label as a shape.
+    /// Returns the label as a shape.
     pub fn shape(&self) -> Shape {
         let class = format!("{} {}", self.face.class(), self.tone.class());
         let form = Form::Text(self.at, self.anchor, self.size, self.text.clone());

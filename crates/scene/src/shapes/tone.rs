@@ -5,10 +5,10 @@ use replication::primitives::ids::WriteId;
 /// What a colour means.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Tone {
-    /// Ordinary ink.
+    /// The default colour of text.
     #[default]
     Ink,
-    /// Less prominent ink.
+    /// Less prominent text.
     Muted,
     /// The leader.
     Leader,
@@ -25,7 +25,7 @@ pub enum Tone {
 }
 
 impl Tone {
-    /// Its class in style sheets.
+    /// Returns the CSS class.
     pub fn class(self) -> &'static str {
         match self {
             Tone::Ink => "t-ink",
@@ -40,27 +40,27 @@ impl Tone {
     }
 }
 
-/// The colour of a write, 0 to [`Hue::COUNT`] - 1, or one of the named ones. The colour is never the only
-/// sign: the write's number or value is always near.
+/// The colour of a write: one of the [`Hue::COUNT`] that writes take in turn, or a special one. The colour is never the only
+/// cue: the write's number or value is always near.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Hue(pub u8);
 
 impl Hue {
-    /// How many there are.
+    /// How many colours writes take in turn.
     pub const COUNT: u32 = 4;
 
     /// The amber of a stale value, whatever its write.
     pub const STALE: Hue = Hue(4);
-    /// The colour that is yellow, and the blue that replaces it where amber has a meaning.
+    /// The yellow among the colours of writes, and the blue that replaces it where amber marks stale values.
     pub(crate) const YELLOW: Hue = Hue(3);
     pub(crate) const BLUE: Hue = Hue(5);
 
-    /// Its class in style sheets.
+    /// Returns the CSS class.
     pub fn class(self) -> &'static str {
         ["v0", "v1", "v2", "v3", "v-stale", "v-blue"][usize::from(self.0)]
     }
 
-    /// The colour of a write. Of two writes with neighbouring numbers, one is dark and one is light.
+    /// Returns the colour of a write. Of two writes with neighbouring numbers, one is dark and one is light.
     pub fn of(write: WriteId) -> Hue {
         Hue((write.0 % Hue::COUNT) as u8)
     }

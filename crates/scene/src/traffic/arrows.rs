@@ -1,204 +1,208 @@
-//! The arrow that each message leaves, from its sender's row at the time of sending to its receiver's at the time of arrival.
+//! The arrows of messages in live traffic: from the sender's row at the time of sending to the receiver's at the time of arrival.
+//!
+//! A [`Hop`] is a message that carries a write, confirms it, or tells its client "done".
 
 use replication::primitives::ids::Place;
 use replication::trace::Outcome;
 use run_index::timelines::{Hop, HopKind};
 use text::tr;
 
-use super::bands::meeting_y;
-use super::cast::{ALICE, tone};
-use super::layout::LINE;
-use super::sheet::{Layer, Sheet, Text};
-use super::writes::bar_h;
-use super::{About, Context};
+use super::About;
+use super::canvas::{Canvas, Layer};
+use super::context::Context;
+use super::scope::{ALICE, client_tone};
+use super::styled_text::{LINE_H, StyledText};
 use crate::shapes::geometry::{Point, path};
 use crate::shapes::glyphs;
 use crate::shapes::label::TextAnchor;
 use crate::shapes::shape::Form;
 
-/// The length and half the width of an arrowhead.
-const HEAD: (f64, f64) = (10.0, 4.6);
+const HEAD_LENGTH: f64 = 10.0;
+const HEAD_HALF_W: f64 = 4.6;
+/// Half the width of the cross at the end of a lost message.
+const CROSS_HALF_W: f64 = 4.0;
 
 /// A message that is drawn, as it is known at the cursor.
 pub(super) struct Arrow<'a> {
     pub hop: &'a Hop,
-    /// The class of its colour.
+    /// The CSS class of the colour.
     pub tone: &'static str,
-    /// Whether it is in the background. Alice's messages are not, while they matter, and neither is evidence.
+    /// Whether it recedes into the background. Evidence does not, and neither do Alice's messages while they matter.
     pub is_faint: bool,
-    /// Whether it leaves an arrow in the past. Bob's other writes only fly between the icons.
-    has_trace: bool,
+    /// Whether it is drawn in the plot. Bob's writes only fly between the icons, unless they are evidence.
+    is_in_plot: bool,
     pub due_us: u64,
     pub lost_us: Option<u64>,
 }
 
-/// The messages that were sent up to the cursor, and that were still under way at `from_us`.
+/// Returns the arrows of the messages that were sent up to the cursor, and that were not due before `from_us`.
 pub(super) fn since<'a>(context: &'a Context<'_>, from_us: u64) -> impl Iterator<Item = Arrow<'a>> {
-    let (writes, now_us) = (&context.timelines.writes, context.moment.now_us);
-    let sent = &writes.hops[..writes.hops.partition_point(|hop| hop.sent_us <= now_us)];
+    let (hops, now_us) = (&context.timelines.writes.hops, context.moment.now_us);
+    let sent = &hops[..hops.partition_point(|hop| hop.sent_us <= now_us)];
     sent.iter().filter_map(move |hop| {
-        let messages = &context.moment.index.messages;
-        let due_us = messages
-            .delayed_until_us(hop.seq, now_us)
-            .unwrap_or(hop.scheduled_us);
-        if due_us < from_us {
-            return None;
-        }
-        let lost_us = messages
-            .lost_at_us(hop.seq)
-            .filter(|at_us| *at_us <= now_us);
-        if hop.is_repeat && (due_us > now_us || lost_us.is_some()) {
-            return None;
-        }
-        let write = hop.write.map(|index| &writes.all[index]);
-        let writer = write.map(|write| write.op.client);
-        let is_evidence = context.evidence.contains(&hop.seq);
-        let has_trace = is_evidence || writer.is_none_or(|writer| writer == ALICE);
-        let is_crowded = context.layout.is_crowded();
-        let is_drawn = write.is_none_or(|write| context.cast.has_write(context.moment, write.id))
-            && (has_trace || hop.kind == HopKind::Write && !is_crowded);
-        let is_one_of_many =
-            is_crowded && matches!((hop.from, hop.to), (Place::Node(_), Place::Node(_)));
-        // With much lag, the arrows of many writes overlap. Only the newest stand out.
-        let is_overtaken = hop.kind == HopKind::Write
-            && hop.write.is_some_and(|index| {
-                (writes.all[index + 1..].iter())
-                    .take_while(|later| {
-                        later.request(context.moment).start_us <= due_us.min(now_us)
-                    })
-                    .any(|later| later.op.client == ALICE)
-            });
-        let is_too_late = hop.kind == HopKind::Done
-            && write
-                .and_then(|write| write.request(context.moment).outcome_by(now_us))
-                .is_some_and(|(_, outcome)| outcome == Outcome::Unknown);
-        let is_unneeded = is_too_late || hop.unneeded_us.is_some_and(|at_us| at_us <= now_us);
-        is_drawn.then(|| Arrow {
-            hop,
-            tone: match hop.kind {
-                HopKind::Write => writer.map_or("t-reader", tone),
-                _ if is_unneeded => "t-reader",
-                HopKind::Confirmation | HopKind::Done => "t-ok",
-            },
-            is_faint: !is_evidence
-                && (writer != Some(ALICE) || is_unneeded || is_one_of_many || is_overtaken),
-            has_trace,
-            due_us,
-            lost_us,
-        })
+        let delayed_us = (context.moment.index.messages).delayed_until_us(hop.seq, now_us);
+        let due_us = delayed_us.unwrap_or(hop.scheduled_us);
+        (due_us >= from_us).then(|| Arrow::new(context, hop, due_us))?
     })
 }
 
-pub(super) fn draw(context: &Context<'_>, sheet: &mut Sheet<'_>) {
-    for arrow in since(context, sheet.oldest_us).filter(|arrow| arrow.has_trace) {
-        draw_arrow(context, sheet, &arrow);
+impl<'a> Arrow<'a> {
+    /// Returns `None` if the message is not drawn at all.
+    fn new(context: &Context<'_>, hop: &'a Hop, due_us: u64) -> Option<Self> {
+        let (moment, now_us) = (context.moment, context.moment.now_us);
+        let lost_us = (moment.index.messages.lost_at_us(hop.seq)).filter(|at_us| *at_us <= now_us);
+        let has_arrived = due_us <= now_us && lost_us.is_none();
+        if hop.is_repeat && !has_arrived {
+            return None;
+        }
+        let write = hop.write.map(|index| &context.timelines.writes.all[index]);
+        let writer = write.map(|write| write.op.client);
+        let is_evidence = context.evidence_messages.contains(&hop.seq);
+        let is_in_plot = is_evidence || writer.is_none_or(|writer| writer == ALICE);
+        let is_crowded = context.layout.is_crowded();
+        let is_in_scope = write.is_none_or(|write| context.scope.has_write(moment, write.id));
+        let is_flying = is_in_plot || hop.kind == HopKind::Write && !is_crowded;
+        if !is_in_scope || !is_flying {
+            return None;
+        }
+
+        let is_between_replicas = matches!((hop.from, hop.to), (Place::Node(_), Place::Node(_)));
+        let is_after_timeout = hop.kind == HopKind::Done
+            && (write.and_then(|write| write.request(moment).outcome_by(now_us)))
+                .is_some_and(|(_, outcome)| outcome == Outcome::Unknown);
+        let is_unneeded = is_after_timeout || hop.unneeded_us.is_some_and(|at_us| at_us <= now_us);
+        let is_minor = writer != Some(ALICE)
+            || is_unneeded
+            || is_crowded && is_between_replicas
+            || is_superseded(context, hop, due_us.min(now_us));
+        let tone = match hop.kind {
+            HopKind::Write => writer.map_or("t-reader", client_tone),
+            HopKind::Confirmation | HopKind::Done if is_unneeded => "t-reader",
+            HopKind::Confirmation | HopKind::Done => "t-ok",
+        };
+        Some(Arrow {
+            hop,
+            tone,
+            is_faint: is_minor && !is_evidence,
+            is_in_plot,
+            due_us,
+            lost_us,
+        })
     }
 }
 
-fn draw_arrow(context: &Context<'_>, sheet: &mut Sheet<'_>, arrow: &Arrow<'_>) -> Option<()> {
+/// Whether a message carries a write, and Alice has started a newer one by `at_us`. With much lag, the arrows of many writes
+/// overlap, so only the newest stand out.
+fn is_superseded(context: &Context<'_>, hop: &Hop, at_us: u64) -> bool {
+    let (HopKind::Write, Some(index)) = (hop.kind, hop.write) else {
+        return false;
+    };
+    (context.timelines.writes.all[index + 1..].iter())
+        .take_while(|later| later.request(context.moment).start_us <= at_us)
+        .any(|later| later.op.client == ALICE)
+}
+
+pub(super) fn draw(context: &Context<'_>, canvas: &mut Canvas<'_>) {
+    for arrow in since(context, canvas.oldest_us).filter(|arrow| arrow.is_in_plot) {
+        draw_arrow(context, canvas, &arrow);
+    }
+}
+
+fn draw_arrow(context: &Context<'_>, canvas: &mut Canvas<'_>, arrow: &Arrow<'_>) -> Option<()> {
     let (layout, hop) = (context.layout, arrow.hop);
-    let key = hop
-        .write
-        .map(|index| context.timelines.writes.all[index].key);
-    // At a copy, an arrow meets the band of its key.
-    let y = |place, at_us: u64| match (place, key) {
+    let key = (hop.write).map(|index| context.timelines.writes.all[index].key);
+    // At a replica, an arrow meets the band of its key, as that was just before.
+    let y_at = |place, at_us: u64| match (place, key) {
         (Place::Node(node), Some(key)) => {
-            Some(meeting_y(context, node, key, at_us.saturating_sub(1)))
+            Some(context.contact_y(node, key, at_us.saturating_sub(1)))
         }
         _ => layout.row(place),
     };
-    let (from_y, to_y) = (y(hop.from, hop.sent_us)?, y(hop.to, arrow.due_us)?);
+    let (from_y, to_y) = (y_at(hop.from, hop.sent_us)?, y_at(hop.to, arrow.due_us)?);
     let direction = (to_y - from_y).signum();
-    // At a person's row, an arrow ends at the edge of the bar.
+    // At a client, an arrow ends at the edge of the write's bar.
     let clearance = |place| match place {
-        Place::Client(_) => 0.5 * bar_h(layout) * direction,
+        Place::Client(_) => 0.5 * layout.bar_h() * direction,
         Place::Node(_) => 0.0,
     };
     let from = Point::new(layout.x(hop.sent_us), from_y + clearance(hop.from));
-    let to = Point::new(
-        layout.x(arrow.due_us),
-        dead_end(context, hop).unwrap_or(to_y - clearance(hop.to)),
-    );
+    let end_y = dead_end_y(context, hop).unwrap_or(to_y - clearance(hop.to));
+    let to = Point::new(layout.x(arrow.due_us), end_y);
+
     let (layer, strength) = if arrow.is_faint {
         (Layer::FaintLines, " faint")
     } else {
         (Layer::Lines, "")
     };
-    let (about, tone) = (About::Message(hop.seq), arrow.tone);
-    let line = format!("hop {tone}{strength}");
+    let (depicts, tone) = (About::Message(hop.seq), arrow.tone);
+    let line_class = format!("hop {tone}{strength}");
     if let Some(lost_us) = arrow.lost_us {
+        let dy = to.y - from.y;
+        let covered = (elapsed_fraction(hop.sent_us, arrow.due_us, lost_us) * dy).abs();
         // The cross stays clear of the sender's row.
-        let down = (share(hop.sent_us, arrow.due_us, lost_us) * (to.y - from.y)).abs();
-        let end = Point::new(
-            layout.x(lost_us),
-            from.y + direction * down.max(0.4 * layout.copy_h).min((to.y - from.y).abs()),
-        );
-        sheet.line(layer, about, line, [from, end]);
-        sheet.add(
-            layer,
-            about,
-            format!("hop-lost{strength}"),
-            Form::Path(glyphs::cross(end, 4.0)),
-        );
+        let covered = covered.max(0.4 * layout.replica_h).min(dy.abs());
+        let end = Point::new(layout.x(lost_us), from.y + direction * covered);
+        canvas.add_line(layer, depicts, line_class, [from, end]);
+        let cross = Form::Path(glyphs::cross(end, CROSS_HALF_W));
+        canvas.add(layer, depicts, format!("hop-lost{strength}"), cross);
     } else if hop.is_doomed {
-        sheet.line(layer, about, line, [from, to]);
+        // The message will be lost, so it gets no head.
+        canvas.add_line(layer, depicts, line_class, [from, to]);
     } else {
-        let length = from.distance(to).max(1.0);
-        let scale = if arrow.is_faint { 0.8 } else { 1.0 } * (length / (1.5 * HEAD.0)).min(1.0);
-        let (dx, dy) = (
-            scale * (to.x - from.x) / length,
-            scale * (to.y - from.y) / length,
-        );
-        let neck = to.moved(-HEAD.0 * dx, -HEAD.0 * dy);
-        sheet.line(layer, about, line, [from, neck]);
-        let [left, right] = [HEAD.1, -HEAD.1].map(|side| neck.moved(-side * dy, side * dx));
-        let head = path(
-            "M# #L# #L# #z",
-            &[to.x, to.y, left.x, left.y, right.x, right.y],
-        );
-        sheet.add(
-            layer,
-            about,
-            format!("hop-head {tone}{strength}"),
-            Form::Path(head),
-        );
+        let (base, head) = arrowhead(from, to, arrow.is_faint);
+        canvas.add_line(layer, depicts, line_class, [from, base]);
+        canvas.add(layer, depicts, format!("hop-head {tone}{strength}"), head);
         if hop.kind == HopKind::Done && arrow.is_faint && matches!(hop.to, Place::Client(_)) {
-            let text = Text::plain(tr!("“done”, too late"), "haloed t-muted");
-            let area = text.area(to.x + 5.0, to.y - direction * LINE);
-            sheet.label(About::Nothing, text, area, TextAnchor::Start);
+            let text = StyledText::new(tr!("“done”, too late"), "haloed t-muted");
+            let area = text.area(to.x + 5.0, to.y - direction * LINE_H);
+            canvas.try_label(text, area, TextAnchor::Start);
         }
     }
     Some(())
 }
 
-/// The height at which a doomed message ends: at the first frontier of a split on its way, or else at the edge of its
-/// sender's row.
-pub(super) fn dead_end(context: &Context<'_>, hop: &Hop) -> Option<f64> {
-    let layout = context.layout;
-    let (from_y, to_y) = (
-        layout.row(hop.from).filter(|_| hop.is_doomed)?,
-        layout.row(hop.to)?,
-    );
-    let cuts = context.timelines.cuts.at(hop.sent_us);
-    let mut rows = Vec::from_iter(layout.rows());
-    rows.retain(|(_, row)| (row.centre().y - from_y) * (to_y - from_y) >= 0.0);
-    if to_y < from_y {
-        rows.reverse();
-    }
-    let side = cuts.minority_of(hop.from);
-    let own_side = rows
-        .iter()
-        .take_while(|(place, _)| cuts.minority_of(*place) == side);
-    let (_, last) = if cuts.minority_of(hop.to) == side {
-        rows.first()
-    } else {
-        own_side.last()
-    }?;
-    Some(if to_y < from_y { last.y } else { last.bottom() })
+/// Returns the middle of an arrowhead's base, and its triangle. Faint or short arrows have smaller heads.
+fn arrowhead(from: Point, to: Point, is_faint: bool) -> (Point, Form) {
+    let length = from.distance(to).max(1.0);
+    let scale = if is_faint { 0.8 } else { 1.0 } * (length / (1.5 * HEAD_LENGTH)).min(1.0);
+    let dx = scale * (to.x - from.x) / length;
+    let dy = scale * (to.y - from.y) / length;
+    let base = to.moved(-HEAD_LENGTH * dx, -HEAD_LENGTH * dy);
+    let [left, right] = [HEAD_HALF_W, -HEAD_HALF_W].map(|side| base.moved(-side * dy, side * dx));
+    let corners = [to.x, to.y, left.x, left.y, right.x, right.y];
+    (base, Form::Path(path("M# #L# #L# #z", &corners)))
 }
 
-/// How much of the time between two moments has passed at a third one, from 0 to 1.
-pub(super) fn share(from_us: u64, until_us: u64, at_us: u64) -> f64 {
-    let whole_us = until_us.saturating_sub(from_us).max(1);
-    (at_us.saturating_sub(from_us) as f64 / whole_us as f64).min(1.0)
+/// Returns the y at which a message that can't arrive ends: at the first boundary of a network partition on its way, or else at
+/// the edge of its sender's row.
+pub(super) fn dead_end_y(context: &Context<'_>, hop: &Hop) -> Option<f64> {
+    if !hop.is_doomed {
+        return None;
+    }
+    let (from_y, to_y) = (context.layout.row(hop.from)?, context.layout.row(hop.to)?);
+    let goes_up = to_y < from_y;
+    // The sender's row, and then all rows in the direction of the receiver.
+    let mut rows = Vec::from_iter(context.layout.rows());
+    rows.retain(|(_, row)| (row.centre().y - from_y) * (to_y - from_y) >= 0.0);
+    if goes_up {
+        rows.reverse();
+    }
+    let cuts = context.timelines.cuts.at(hop.sent_us);
+    let is_with_sender = |place| cuts.minority_of(place) == cuts.minority_of(hop.from);
+    let (_, last_row) = if is_with_sender(hop.to) {
+        rows.first()?
+    } else {
+        (rows.iter().take_while(|(place, _)| is_with_sender(*place))).last()?
+    };
+    Some(if goes_up {
+        last_row.y
+    } else {
+        last_row.bottom()
+    })
+}
+
+/// Returns how much of a span of time has passed at `at_us`, from 0 to 1.
+pub(super) fn elapsed_fraction(from_us: u64, until_us: u64, at_us: u64) -> f64 {
+    let total_us = until_us.saturating_sub(from_us).max(1);
+    (at_us.saturating_sub(from_us) as f64 / total_us as f64).min(1.0)
 }

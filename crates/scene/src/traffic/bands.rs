@@ -1,191 +1,196 @@
-//! The rows, and on each copy's row a band while a key is stale there, or stored but not shown yet. An answer has the latter
-//! only where it has made a read wrong.
+//! The row lines of live traffic, and the bands on the replicas' rows.
+//!
+//! A band is a horizontal bar for the time during which a key on a replica is *stale* (reads miss an acknowledged write), or
+//! has a *withheld* write (stored, but not visible to reads yet). The key of the answers gets a band of the second kind only
+//! where that has made a read wrong.
 
 use narration::Wording;
 use replication::primitives::ids::{KeyId, NodeId, Place, WriteId};
 use run_index::Lookup;
-use run_index::timelines::{KeyHistory, KeyState, Status};
+use run_index::timelines::{KeyHistory, Status};
 use text::tr;
 
-use super::cast::{QUESTION, key_tone};
-use super::layout::LINE;
-use super::sheet::{Layer, Sheet, Text};
-use super::{About, Context, evidence};
+use super::About;
+use super::canvas::{Canvas, Layer};
+use super::context::Context;
+use super::scope::{QUESTION, key_tone};
+use super::styled_text::{LINE_H, StyledText};
 use crate::shapes::geometry::{Point, Rect};
 use crate::shapes::label::TextAnchor;
 use crate::shapes::shape::Form;
 
-/// Each write takes a moment from the disk to the reads. Up to this long, in microseconds, its band would only be a speck.
-const BRIEF_US: u64 = 10_000;
+/// Each write takes a moment from the disk to the reads. If it is withheld for less than this, its band would only be a speck.
+const WITHHELD_US_MIN: u64 = 10_000;
+pub(super) const BAND_CORNER_RADIUS: f64 = 3.0;
 
-/// A band that still needs its words.
-pub(super) struct Band {
-    area: Rect,
-    /// The longest form first.
-    forms: Vec<String>,
+/// The label of a band. It is placed later, after the more important labels.
+pub(super) struct BandLabel {
+    band: Rect,
+    /// Alternatives, the longest first.
+    texts: Vec<String>,
     class: String,
 }
 
-pub(super) fn draw(context: &Context<'_>, sheet: &mut Sheet<'_>) -> Vec<Band> {
-    let (mut bands, causes) = (Vec::new(), evidence::stale_lookups(context));
+/// A period during which a replica has a write that reads don't see.
+pub(super) struct WithheldWrite {
+    write: WriteId,
+    from_us: u64,
+    /// `None` if it lasts at the cursor.
+    pub until_us: Option<u64>,
+}
+
+/// Draws all row lines and bands, and returns the bands' labels. `stale_lookups` gave the wrong reads their old values.
+pub(super) fn draw(
+    context: &Context<'_>,
+    canvas: &mut Canvas<'_>,
+    stale_lookups: &[Lookup],
+) -> Vec<BandLabel> {
+    let mut labels = Vec::new();
     for (place, row) in context.layout.rows() {
         let y = row.centre().y;
         let Place::Node(node) = place else {
-            row_line(sheet, "row-line", sheet.span(0, None, y, 0.0));
+            draw_row_line(canvas, "row-line", y, 0, None);
             continue;
         };
-        for span in context
-            .timelines
-            .copies
-            .of(node)
-            .status
-            .spans(sheet.oldest_us, sheet.now_us)
-        {
+        let status = &context.timelines.copies.of(node).status;
+        for span in status.spans(canvas.oldest_us, canvas.now_us) {
             let class = match span.value {
                 Status::Up => "row-line of-copy",
                 Status::Paused | Status::Down { .. } => "row-line of-copy stopped",
             };
-            row_line(
-                sheet,
-                class,
-                sheet.span(span.from_us, span.until_us, y, 0.0),
-            );
+            draw_row_line(canvas, class, y, span.from_us, span.until_us);
         }
-        for key in context.cast.keys() {
-            bands.extend(draw_key(context, sheet, (node, key), &causes));
+        for key in context.scope.keys() {
+            labels.extend(draw_key_bands(context, canvas, node, key, stale_lookups));
         }
     }
-    bands
+    labels
 }
 
-fn row_line(sheet: &mut Sheet<'_>, class: &'static str, span: Rect) {
+fn draw_row_line(
+    canvas: &mut Canvas<'_>,
+    class: &'static str,
+    y: f64,
+    from_us: u64,
+    until_us: Option<u64>,
+) {
+    let span = canvas.span_rect(from_us, until_us, y, 0.0);
     let ends = [span.x, span.right()].map(|x| Point::new(x, span.y));
-    sheet.line(Layer::Rows, About::Nothing, class, ends);
+    canvas.add_line(Layer::Rows, About::Nothing, class, ends);
 }
 
-fn draw_key(
+fn draw_key_bands(
     context: &Context<'_>,
-    sheet: &mut Sheet<'_>,
-    (node, key): (NodeId, KeyId),
-    causes: &[Lookup],
-) -> Vec<Band> {
-    let Some(history) = &context.timelines.copies.of(node).keys[usize::from(key.0)] else {
+    canvas: &mut Canvas<'_>,
+    node: NodeId,
+    key: KeyId,
+    stale_lookups: &[Lookup],
+) -> Vec<BandLabel> {
+    let Some(history) = context.key_history(node, key) else {
         return Vec::new();
     };
     let (y, h) = (context.layout.key_y(node, key), context.layout.band_h());
-    let (about, mut bands) = (About::Key(node, key), Vec::new());
-    let spans = Vec::from_iter(history.state.spans(sheet.oldest_us, sheet.now_us));
-    let runs = spans.chunk_by(|one, next| one.value.is_stale == next.value.is_stale);
-    for run in runs.filter(|run| run[0].value.is_stale && context.moment.display.verdicts) {
-        let until_us = run[run.len() - 1].until_us;
-        let area = sheet.span(run[0].from_us, until_us, y, h);
-        sheet.add(Layer::Bands, about, "stale-band", Form::Rect(area, 3.0));
-        bands.push(Band {
-            area,
-            forms: stale_words(context, key).map(str::to_owned).to_vec(),
-            class: "on-stale".to_owned(),
-        });
+    let (depicts, shows_staleness) = (About::Key(node, key), context.moment.display.verdicts);
+    let mut labels = Vec::new();
+    let spans = Vec::from_iter(history.state.spans(canvas.oldest_us, canvas.now_us));
+    for group in spans.chunk_by(|a, b| a.value.is_stale == b.value.is_stale) {
+        let (first, last) = (&group[0], &group[group.len() - 1]);
+        if first.value.is_stale && shows_staleness {
+            let band = canvas.span_rect(first.from_us, last.until_us, y, h);
+            let form = Form::Rect(band, BAND_CORNER_RADIUS);
+            canvas.add(Layer::Bands, depicts, "stale-band", form);
+            let texts = stale_texts(context, key).map(str::to_owned).to_vec();
+            let class = "on-stale".to_owned();
+            labels.push(BandLabel { band, texts, class });
+        }
     }
-    for (write, from_us, until_us) in withheld(history, sheet) {
-        let span = from_us..until_us.unwrap_or(u64::MAX);
-        let is_cause =
-            |cause: &Lookup| (cause.node, cause.key) == (node, key) && span.contains(&cause.at_us);
-        if key != QUESTION && !causes.iter().any(is_cause) {
+    for withheld in withheld_writes(history, canvas) {
+        let period_us = withheld.from_us..withheld.until_us.unwrap_or(u64::MAX);
+        let has_caused_wrong_read = stale_lookups.iter().any(|lookup| {
+            (lookup.node, lookup.key) == (node, key) && period_us.contains(&lookup.at_us)
+        });
+        if key != QUESTION && !has_caused_wrong_read {
             continue;
         }
-        let area = sheet.span(from_us, until_us, y, h);
-        let class = format!("withheld-band {}", key_tone(key));
-        sheet.add(Layer::Bands, about, class, Form::Rect(area, 3.0));
-        let value = context.moment.result_label(write);
-        let is_on_amber = bands.iter().any(|band| band.area.overlaps(area));
-        // Its words say more than those of an amber band at the same place, so they come first.
-        bands.insert(
-            0,
-            Band {
-                area,
-                forms: vec![
-                    tr!("has {value}, but does not show it yet"),
-                    tr!(context: "a write on a copy", "not shown yet").to_owned(),
-                ],
-                class: if is_on_amber && context.moment.display.verdicts {
-                    "on-stale".to_owned()
-                } else {
-                    format!("haloed {}", key_tone(key))
-                },
-            },
-        );
+        let band = canvas.span_rect(withheld.from_us, withheld.until_us, y, h);
+        let form = Form::Rect(band, BAND_CORNER_RADIUS);
+        let band_class = format!("withheld-band {}", key_tone(key));
+        canvas.add(Layer::Bands, depicts, band_class, form);
+        let value = context.moment.result_label(withheld.write);
+        let texts = vec![
+            tr!("has {value}, but does not show it yet"),
+            tr!(context: "a write on a copy", "not shown yet").to_owned(),
+        ];
+        let class = if shows_staleness && labels.iter().any(|other| other.band.overlaps(band)) {
+            "on-stale".to_owned()
+        } else {
+            format!("haloed {}", key_tone(key))
+        };
+        // This label says more than that of a stale band at the same position, so it is placed first.
+        labels.insert(0, BandLabel { band, texts, class });
     }
-    bands
+    labels
 }
 
-/// Where a message or a lookup of a key meets a copy at a moment. That of an answer steps aside if there may be a band.
-pub(super) fn meeting_y(context: &Context<'_>, node: NodeId, key: KeyId, at_us: u64) -> f64 {
-    let at_us = at_us.min(context.moment.now_us);
-    let mut keys = context.timelines.copies.of(node).keys.iter().flatten();
-    let has_band = keys.any(|key| *key.state.at(at_us) != KeyState::default());
-    (context.layout).key_y(node, if has_band { key } else { QUESTION })
-}
-
-/// With two keys, a band says which one is stale.
-fn stale_words(context: &Context<'_>, key: KeyId) -> [&'static str; 2] {
-    match key {
-        _ if context.cast.keys == 1 => [tr!(context: "a value", "stale"); 2],
-        QUESTION => [
+/// Returns the long and the short label of a stale band. With two keys, they say which one is stale.
+fn stale_texts(context: &Context<'_>, key: KeyId) -> [&'static str; 2] {
+    if context.scope.key_count == 1 {
+        [tr!(context: "a value", "stale"); 2]
+    } else if key == QUESTION {
+        [
             tr!("old question"),
             tr!(context: "short for: old question", "old Q"),
-        ],
-        _ => [
+        ]
+    } else {
+        [
             tr!("old answer"),
             tr!(context: "short for: old answer", "old A"),
-        ],
+        ]
     }
 }
 
-/// Writes into each band what it means. A line may cross these words only if no other band has them.
-pub(super) fn draw_labels(sheet: &mut Sheet<'_>, bands: &[Band]) {
-    let mut said = Vec::new();
+/// Places the labels inside their bands. A line may cross a label only if no other band has got the same label.
+pub(super) fn draw_labels(canvas: &mut Canvas<'_>, labels: &[BandLabel]) {
+    let mut placed = Vec::new();
     for may_be_crossed in [false, true] {
-        for band in bands.iter().filter(|band| band.area.h >= LINE - 1.0) {
-            let is_needed = !may_be_crossed || !said.contains(&&band.forms);
-            if is_needed && draw_label(sheet, band, may_be_crossed) {
-                said.push(&band.forms);
+        for label in labels.iter().filter(|label| label.band.h >= LINE_H - 1.0) {
+            let is_needed = !may_be_crossed || !placed.contains(&&label.texts);
+            if is_needed && try_draw_label(canvas, label, may_be_crossed) {
+                placed.push(&label.texts);
             }
         }
     }
 }
 
-/// Puts a band's words at the first place that is free and in sight. Returns whether there was any.
-fn draw_label(sheet: &mut Sheet<'_>, band: &Band, may_be_crossed: bool) -> bool {
+/// Puts a label at the leftmost position in its band that is free and visible. Returns whether there was one.
+fn try_draw_label(canvas: &mut Canvas<'_>, label: &BandLabel, may_be_crossed: bool) -> bool {
     const STEP: f64 = 24.0;
-    band.forms.iter().any(|words| {
-        let text = Text::plain(words, &band.class);
-        let starts = (0..).map(|step| band.area.x + 4.0 + STEP * f64::from(step));
-        let areas = starts.map(|x| text.area(x, band.area.centre().y));
-        let mut inside = areas.take_while(|area| area.right() <= band.area.right());
+    label.texts.iter().any(|text| {
+        let text = StyledText::new(text, &label.class);
+        let lefts = (0..).map(|step| label.band.x + 4.0 + STEP * f64::from(step));
+        let areas = lefts.map(|left| text.area(left, label.band.centre().y));
+        let mut inside = areas.take_while(|area| area.right() <= label.band.right());
         inside.any(|area| {
-            (may_be_crossed || !sheet.is_crossed(area))
-                && sheet.label_in_sight(About::Nothing, text, area, TextAnchor::Start)
+            (may_be_crossed || !canvas.is_crossed(area))
+                && canvas.try_visible_label(text, area, TextAnchor::Start)
         })
     })
 }
 
-/// Each write that a copy has withheld from reads for more than a moment, with the beginning of that and its end, if it has
-/// ended.
-pub(super) fn withheld(
-    history: &KeyHistory,
-    sheet: &mut Sheet<'_>,
-) -> Vec<(WriteId, u64, Option<u64>)> {
-    let spans = Vec::from_iter(history.state.spans(sheet.oldest_us, sheet.now_us));
-    let runs = spans.chunk_by(|one, next| one.value.withheld == next.value.withheld);
-    let lasting = runs.filter_map(|run| {
-        let (write, from_us, until_us) = (
-            run[0].value.withheld?,
-            run[0].from_us,
-            run[run.len() - 1].until_us,
-        );
-        sheet.expire_at(from_us + BRIEF_US);
-        (until_us.unwrap_or(sheet.now_us) >= from_us + BRIEF_US)
-            .then_some((write, from_us, until_us))
+/// Returns the writes of a key that a replica has withheld for at least [`WITHHELD_US_MIN`], in order.
+pub(super) fn withheld_writes(history: &KeyHistory, canvas: &mut Canvas<'_>) -> Vec<WithheldWrite> {
+    let spans = Vec::from_iter(history.state.spans(canvas.oldest_us, canvas.now_us));
+    let groups = spans.chunk_by(|a, b| a.value.withheld == b.value.withheld);
+    let lasting = groups.filter_map(|group| {
+        let (first, last) = (&group[0], &group[group.len() - 1]);
+        let write = first.value.withheld?;
+        let appears_us = first.from_us + WITHHELD_US_MIN;
+        canvas.expire_at(appears_us);
+        (last.until_us.unwrap_or(canvas.now_us) >= appears_us).then_some(WithheldWrite {
+            write,
+            from_us: first.from_us,
+            until_us: last.until_us,
+        })
     });
     lasting.collect()
 }

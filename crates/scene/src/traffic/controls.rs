@@ -1,4 +1,4 @@
-//! What the visitor can act on: the icons, which open menus, and the buttons beside them.
+//! The interactive parts of live traffic: the icons, which open menus, and the buttons beside them.
 
 use narration::Wording;
 use replication::primitives::ids::Place;
@@ -6,9 +6,9 @@ use replication::run::Run;
 use run_index::Moment;
 
 use super::View;
-use super::cast::Cast;
-use super::icons::sizes;
+use super::icons::pen_sizes;
 use super::layout::Layout;
+use super::scope::Scope;
 use crate::index::SceneIndex;
 use crate::shapes::geometry::Rect;
 use crate::stage::buttons::{Button, crash_or_restart, cut_or_heal};
@@ -17,48 +17,47 @@ use crate::stage::replicas::spoken::{aria, with_comma};
 
 /// The controls on a picture of live traffic, from the top down.
 pub struct Controls {
-    /// Each person and copy, with the area of its icon and what a screen reader says.
+    /// Each client and replica, with the clickable area of its icon and its text for screen readers.
     pub icons: Vec<(Place, Rect, String)>,
-    /// A small picture has none, because the menus offer the same.
+    /// The buttons. A small picture has none, because the menus offer the same actions.
     pub buttons: Vec<Button>,
 }
 
-/// The controls at the run's cursor, for a view of it.
+/// Returns the controls of the picture at the run's cursor.
 pub fn controls(run: &dyn Run, index: &SceneIndex, view: View) -> Controls {
     let moment = &Moment::new(run, index);
-    let layout = Layout::of(moment, Cast::of(moment, view.promise), view.size);
+    let layout = Layout::new(moment, Scope::new(moment, view.promise), view.size);
     let links = run.links();
     let (mut icons, mut buttons) = (Vec::new(), Vec::new());
     for (place, row) in layout.rows() {
-        let (name, room) = (moment.place_name(place), layout.buttons(row));
-        let words = match place {
+        let (name, button_area) = (moment.place_name(place), layout.button_area(row));
+        let spoken_text = match place {
             Place::Client(client) => {
-                let both = room.map(|room| {
-                    Button::of_person(&sizes(), (client, name), room, "button on-demand")
-                });
-                buttons.extend(both.into_iter().flatten());
-                with_comma(
-                    name,
-                    &doing(moment, &moment.clients()[usize::from(client.0)]),
-                )
+                if let Some(area) = button_area {
+                    let class = "button on-demand";
+                    buttons.extend(Button::of_person(&pen_sizes(), (client, name), area, class));
+                }
+                let activity = doing(moment, &moment.clients()[usize::from(client.0)]);
+                with_comma(name, &activity)
             }
             Place::Node(id) => {
                 let node = &moment.nodes()[usize::from(id.0)];
                 let is_cut = links.iter().any(|link| link.cut && link.from == place);
-                let presses = [
+                let actions = [
                     crash_or_restart(id, name, node.up),
                     cut_or_heal(id, name, is_cut),
                 ];
-                for (column, (press, words)) in presses.into_iter().enumerate() {
-                    let at = room.map(|room| room.cell(4, 1, 2 + column).centre());
-                    buttons.extend(at.map(|at| Button::round(press, at, words)));
+                // The two round buttons take the last two of four columns.
+                for (column, (action, label)) in (2..).zip(actions) {
+                    let centre = button_area.map(|area| area.cell(4, 1, column).centre());
+                    buttons.extend(centre.map(|centre| Button::round(action, centre, label)));
                 }
                 aria(moment, node, 0)
             }
         };
         // A finger gets the whole height of the row.
-        let area = Rect::new(layout.icons.x, row.y, layout.icons.w, row.h);
-        icons.push((place, area, words));
+        let area = Rect::new(layout.icon_column.x, row.y, layout.icon_column.w, row.h);
+        icons.push((place, area, spoken_text));
     }
     Controls { icons, buttons }
 }

@@ -1,6 +1,8 @@
-//! The cause of each red mark: a line to the copy that served the old value, or that lost the write.
+//! The evidence for each violation (a [`Harm`]) in live traffic: a red line to the replica that served the old value, or that
+//! lost the write.
 //!
-//! The labelled violation also gets what contradicts that value, and the way on which it travelled. The others fade.
+//! The labelled violation also gets a line to its *witness*, the newer value that contradicts the old one, and the messages that
+//! carried that value. The evidence of the other violations is faint.
 
 use narration::Wording;
 use replication::primitives::ids::{NodeId, Place, WriteId};
@@ -9,54 +11,54 @@ use run_index::timelines::{HopKind, KeyState, Write};
 use run_index::{Lookup, Request};
 use text::tr;
 
-use super::cast::QUESTION;
-use super::harm::{Harm, HarmKind, Naming};
-use super::reads::{counted_lookups, draw_lookup, lookup_at};
-use super::sheet::{Layer, Sheet, Text};
-use super::writes::{bar_is_drawn, bar_of};
-use super::{About, Context};
+use super::About;
+use super::bands::BAND_CORNER_RADIUS;
+use super::canvas::{Canvas, Layer};
+use super::context::Context;
+use super::harm::{Harm, HarmKind, NameLength};
+use super::reads::{counted_lookups, draw_lookup};
+use super::scope::QUESTION;
+use super::styled_text::StyledText;
+use super::writes::{bar_times, may_bar_be_visible};
 use crate::shapes::geometry::{Point, path};
 use crate::shapes::label::TextAnchor;
 use crate::shapes::shape::Form;
 
-/// If the two lines of a read are closer than this, the longer one bows out by as much.
-const APART: f64 = 22.0;
-/// The most hops on the way from a writer to a copy.
+/// If the lines to the old value and to its witness are closer than this, the longer one bows out by as much. In pixels.
+const LINES_GAP_MIN: f64 = 22.0;
+/// The most messages that are followed from a replica back to a writer.
 const HOPS_MAX: usize = 12;
 
-/// The lookups that prove a read wrong.
+/// The lookups that prove a read wrong. A lookup is a replica's part of a read.
 #[derive(Clone, Copy)]
 struct Proof<'a> {
     read: &'a Request,
-    /// The one that gave the old value.
+    /// The lookup that found the old value.
     stale: Lookup,
-    /// The one that contradicts it, with its read.
+    /// The lookup that contradicts the old value, with its read.
     witness: Option<(&'a Request, Lookup)>,
-    /// The write that the read has missed: the one that was seen before, or else the one that its label names.
+    /// The write that the read has missed: the one that was read before, or else the one that the callout names.
     missed: Option<&'a Write>,
 }
 
 impl<'a> Proof<'a> {
-    fn of(context: &Context<'a>, harm: &Harm) -> Option<Self> {
-        let HarmKind::Read { op, key, witness } = harm.kind else {
+    fn new(context: &Context<'a>, harm: &Harm) -> Option<Self> {
+        let HarmKind::WrongRead { op, key, witness } = harm.kind else {
             return None;
         };
         let requests = &context.moment.index.requests;
         let read = requests.get(op)?;
-        // The monitor names the first read that saw the newer value. The last one is nearer, and so more likely in sight.
-        let latest = |(first, key)| {
-            let write = requests.get(first)?.source(key)?.write;
-            let own = requests
-                .reads()
-                .rev()
-                .filter(|other| other.op.client == op.client && other.start_us <= read.start_us);
-            own.filter_map(|other| Some((other, other.source(key)?)))
-                .find(|(_, source)| source.write == write)
-        };
-        let witness = witness.and_then(latest);
+        // The violation names the first read that saw the newer value. The last one is nearer, and so more likely to be visible.
+        let witness = witness.and_then(|(first_read, key)| {
+            let write = requests.get(first_read)?.source(key)?.write;
+            (requests.reads().rev())
+                .filter(|other| other.op.client == op.client && other.start_us <= read.start_us)
+                .filter_map(|other| Some((other, other.source(key)?)))
+                .find(|(_, lookup)| lookup.write == write)
+        });
         let missed = match witness {
-            Some((_, seen)) if seen.key == key => seen.write,
-            _ => harm.missed(context.moment, key),
+            Some((_, lookup)) if lookup.key == key => lookup.write,
+            _ => harm.missed_write(context.moment, key),
         };
         Some(Proof {
             read,
@@ -67,25 +69,25 @@ impl<'a> Proof<'a> {
     }
 }
 
-/// The messages that explain the labelled read: those that brought the newer value to where it was seen, and the one that came
-/// too late to where it was missed.
+/// Returns the messages that explain the labelled read: those that brought the newer value to where it was read, and those that
+/// brought the missed write too late.
 pub(super) fn messages(context: &Context<'_>) -> Vec<Seq> {
-    let Some(proof) = (context.labelled).and_then(|harm| Proof::of(context, harm)) else {
+    let Some(proof) = (context.labelled_harm).and_then(|harm| Proof::new(context, harm)) else {
         return Vec::new();
     };
-    let seen = (proof.witness).and_then(|(_, source)| Some((source.write?, source.node)));
+    let witnessed = (proof.witness).and_then(|(_, lookup)| Some((lookup.write?, lookup.node)));
     let missed = proof.missed.map(|write| (write.id, proof.stale.node));
-    let ends = seen.into_iter().chain(missed);
-    Vec::from_iter(ends.flat_map(|(write, node)| route(context, write, node)))
+    let deliveries = witnessed.into_iter().chain(missed);
+    Vec::from_iter(deliveries.flat_map(|(write, node)| route(context, write, node)))
 }
 
-/// The lookups that gave the wrong reads their old values.
+/// Returns the lookups that gave the wrong reads their old values.
 pub(super) fn stale_lookups(context: &Context<'_>) -> Vec<Lookup> {
-    let proofs = (context.harms.iter()).filter_map(|harm| Proof::of(context, harm));
+    let proofs = (context.harms.iter()).filter_map(|harm| Proof::new(context, harm));
     proofs.map(|proof| proof.stale).collect()
 }
 
-/// The messages that carry a write from its writer to a copy, the last one first.
+/// Returns the messages that carry a write from its writer to a replica, the last one first.
 fn route(context: &Context<'_>, write: WriteId, to: NodeId) -> Vec<Seq> {
     let writes = &context.timelines.writes;
     let hop_to = |place: Place| {
@@ -97,181 +99,169 @@ fn route(context: &Context<'_>, write: WriteId, to: NodeId) -> Vec<Seq> {
     hops.take(HOPS_MAX).map(|hop| hop.seq).collect()
 }
 
-pub(super) fn draw(context: &Context<'_>, sheet: &mut Sheet<'_>) {
+pub(super) fn draw(context: &Context<'_>, canvas: &mut Canvas<'_>) {
     for harm in context.harms {
-        let proof = Proof::of(context, harm);
-        proof.and_then(|proof| draw_lag(context, sheet, &proof));
-        match (harm.kind, proof) {
-            (HarmKind::Loss(write), _) => _ = draw_loss(context, sheet, harm, write),
-            (_, Some(proof)) if context.is_labelled(harm) => {
-                draw_proof(context, sheet, harm, &proof);
+        let depicts = About::Violation(harm.violation);
+        if let HarmKind::LostWrite(write) = harm.kind {
+            draw_loss(context, canvas, harm, write);
+        } else if let Some(proof @ Proof { read, stale, .. }) = Proof::new(context, harm) {
+            draw_lag_outline(context, canvas, &proof);
+            if context.is_labelled(harm) {
+                draw_proof(context, canvas, depicts, &proof);
+            } else {
+                draw_lookup(context, canvas, read, stale, depicts, "t-bad faint", 0.0);
             }
-            (_, Some(Proof { read, stale, .. })) => {
-                let about = About::Violation(harm.violation);
-                draw_lookup(context, sheet, (read, stale), about, "t-bad faint", 0.0);
-            }
-            (_, None) => {}
         }
     }
 }
 
-/// A copy can be behind another one before the write is "done". It is not stale then, so it gets only the outline of a band.
-fn draw_lag(context: &Context<'_>, sheet: &mut Sheet<'_>, proof: &Proof<'_>) -> Option<()> {
-    let (stale, missed) = (proof.stale, proof.missed?);
-    let key = context.timelines.copies.of(stale.node).keys[usize::from(stale.key.0)].as_ref()?;
-    if *key.state.at(stale.at_us) == KeyState::default() {
-        let shown = key.shown.spans(stale.at_us, sheet.now_us).next()?;
-        let (y, h) = (lookup_at(context, stale).y, context.layout.band_h());
-        let area = sheet.span(
-            missed.request(context.moment).start_us.max(shown.from_us),
-            shown.until_us,
-            y,
-            h,
-        );
-        sheet.add(
-            Layer::Rows,
-            About::Nothing,
-            "behind-band",
-            Form::Rect(area, 3.0),
-        );
+/// Outlines the time during which a replica lacked the missed write, unless it has a band then. A replica can be behind another
+/// one before the write is acknowledged, and that does not count as stale.
+fn draw_lag_outline(context: &Context<'_>, canvas: &mut Canvas<'_>, proof: &Proof<'_>) {
+    let stale = proof.stale;
+    if let Some(missed) = proof.missed
+        && let Some(history) = context.key_history(stale.node, stale.key)
+        && *history.state.at(stale.at_us) == KeyState::default()
+        && let Some(old_value) = history.shown.spans(stale.at_us, canvas.now_us).next()
+    {
+        let from_us = (missed.request(context.moment).start_us).max(old_value.from_us);
+        let (y, h) = (context.lookup_point(stale).y, context.layout.band_h());
+        let area = canvas.span_rect(from_us, old_value.until_us, y, h);
+        let outline = Form::Rect(area, BAND_CORNER_RADIUS);
+        canvas.add(Layer::Rows, About::Nothing, "behind-band", outline);
     }
-    Some(())
 }
 
-fn draw_proof(context: &Context<'_>, sheet: &mut Sheet<'_>, harm: &Harm, proof: &Proof<'_>) {
-    let (about, Proof { read, stale, .. }) = (About::Violation(harm.violation), *proof);
-    let (reader_y, at) = (
-        context.layout.person_y(harm.victim),
-        lookup_at(context, stale),
-    );
-    let mut bow = 0.0;
-    if let Some((other, source)) = proof.witness {
-        let end = lookup_at(context, source);
-        let apart = if (end.x - at.x).abs() < APART {
-            APART.copysign(end.x - at.x)
+/// Draws the lines from the reader's row to the witness and to the old value.
+fn draw_proof(context: &Context<'_>, canvas: &mut Canvas<'_>, depicts: About, proof: &Proof<'_>) {
+    let Proof { read, stale, .. } = *proof;
+    let reader_y = context.layout.client_y(read.op.client);
+    let stale_end = context.lookup_point(stale);
+    let mut stale_bow = 0.0;
+    if let Some((witness_read, witness)) = proof.witness {
+        let witness_end = context.lookup_point(witness);
+        let dx = witness_end.x - stale_end.x;
+        let bow = if dx.abs() < LINES_GAP_MIN {
+            LINES_GAP_MIN.copysign(dx)
         } else {
             0.0
         };
-        let is_longer = (end.y - reader_y).abs() > (at.y - reader_y).abs();
-        let witness_bow;
-        (witness_bow, bow) = if is_longer {
-            (apart, 0.0)
-        } else {
-            (0.0, -apart)
-        };
-        let of_witness = About::Request(other.op);
+        let is_witness_longer = (witness_end.y - reader_y).abs() > (stale_end.y - reader_y).abs();
+        let witness_bow = if is_witness_longer { bow } else { 0.0 };
+        stale_bow = if is_witness_longer { 0.0 } else { -bow };
+        let depicts = About::Request(witness_read.op);
         draw_lookup(
             context,
-            sheet,
-            (other, source),
-            of_witness,
+            canvas,
+            witness_read,
+            witness,
+            depicts,
             "t-ink",
             witness_bow,
         );
-        if other.op != read.op {
-            let tie = Form::Path(path("M# #H#", &[end.x, reader_y, at.x]));
-            sheet.add(Layer::Lines, About::Nothing, "tie", tie);
+        if witness_read.op != read.op {
+            let connector = Form::Path(path("M# #H#", &[witness_end.x, reader_y, stale_end.x]));
+            canvas.add(Layer::Lines, About::Nothing, "tie", connector);
         }
     }
-    draw_lookup(context, sheet, (read, stale), about, "t-bad", bow);
-    // Without a leader, a read is wrong only if all copies that it waited for are behind.
+    draw_lookup(context, canvas, read, stale, depicts, "t-bad", stale_bow);
+    // A leaderless read is wrong only if all replicas that it waited for are behind.
     for other in counted_lookups(context, read, stale.key).filter(|other| *other != stale) {
-        let of_read = About::Request(read.op);
-        draw_lookup(context, sheet, (read, other), of_read, "t-bad", 0.0);
+        let depicts = About::Request(read.op);
+        draw_lookup(context, canvas, read, other, depicts, "t-bad", 0.0);
     }
 }
 
-/// Says beside the evidence of the labelled violation what the copies had.
-pub(super) fn draw_values(context: &Context<'_>, sheet: &mut Sheet<'_>) -> Option<()> {
-    let (moment, harm) = (context.moment, context.labelled?);
-    if let HarmKind::Loss(write) = harm.kind {
-        let (at, has_crashed) = place_of_loss(context, harm)?;
-        let words =
-            tr!(context: "a copy", "goes on without {value}", value = moment.result_label(write));
+/// Labels the evidence of the labelled violation with what the replicas had.
+pub(super) fn draw_labels(context: &Context<'_>, canvas: &mut Canvas<'_>) -> Option<()> {
+    let (moment, harm) = (context.moment, context.labelled_harm?);
+    if let HarmKind::LostWrite(write) = harm.kind {
+        let (point, has_crashed) = loss_point(context, harm)?;
         // A crash has its own label.
-        return (has_crashed || name_point(context, sheet, (at, false), &words, "t-bad"))
-            .then_some(());
+        if !has_crashed {
+            let value = moment.result_label(write);
+            let text = tr!(context: "a copy", "goes on without {value}");
+            label_point(context, canvas, point, false, &text, "t-bad");
+        }
+        return Some(());
     }
-    let proof = Proof::of(context, harm)?;
-    let value = |served: Lookup| Naming::Short.of_value(moment, served.key, served.value);
-    let stale = proof.stale;
-    let key = context.timelines.copies.of(stale.node).keys[usize::from(stale.key.0)].as_ref();
-    let withheld = key.and_then(|key| key.state.at(stale.at_us).withheld);
-    let is_stale = key.is_some_and(|key| key.state.at(stale.at_us).is_stale);
-    let lacked = proof.missed.filter(|_| !is_stale && withheld.is_none());
-    let old = value(stale);
-    let forms = [
-        lacked.map(|write| {
-            tr!(
-                "{new} has not arrived yet",
-                new = moment.result_label(write.id)
-            )
-        }),
-        withheld.map(|write| {
-            tr!(
-                "has {new}, but still shows {old}",
-                new = moment.result_label(write)
-            )
-        }),
-        Some(match stale.write {
+    let Proof {
+        stale,
+        witness,
+        missed,
+        ..
+    } = Proof::new(context, harm)?;
+    let value_name =
+        |lookup: Lookup| NameLength::Short.value_name(moment, lookup.key, lookup.value);
+    let history = context.key_history(stale.node, stale.key);
+    let state = history.map_or_else(KeyState::default, |history| *history.state.at(stale.at_us));
+    let old = value_name(stale);
+    let cause = match (state.withheld, missed) {
+        (None, Some(missed)) if !state.is_stale => {
+            let new = moment.result_label(missed.id);
+            Some(tr!("{new} has not arrived yet"))
+        }
+        (Some(withheld), _) => {
+            let new = moment.result_label(withheld);
+            Some(tr!("has {new}, but still shows {old}"))
+        }
+        (None, _) => None,
+    };
+    if !cause.is_some_and(|cause| label_lookup(context, canvas, stale, &cause, "t-bad")) {
+        let only_value = match stale.write {
             Some(_) => tr!(context: "the value on a copy", "still {old}"),
             None => tr!(context: "a copy", "has {value}", value = old),
-        }),
-    ];
-    let _ =
-        (forms.iter().flatten()).any(|words| name_lookup(context, sheet, stale, words, "t-bad"));
-    let (_, source) = proof.witness?;
-    let words = tr!(context: "a copy", "has {value}", value = value(source));
-    name_lookup(context, sheet, source, &words, "t-ink").then_some(())
+        };
+        label_lookup(context, canvas, stale, &only_value, "t-bad");
+    }
+    let (_, witness) = witness?;
+    let text = tr!(context: "a copy", "has {value}", value = value_name(witness));
+    label_lookup(context, canvas, witness, &text, "t-ink");
+    Some(())
 }
 
-fn name_lookup(
+fn label_lookup(
     context: &Context<'_>,
-    sheet: &mut Sheet<'_>,
-    served: Lookup,
-    words: &str,
+    canvas: &mut Canvas<'_>,
+    lookup: Lookup,
+    text: &str,
     tone: &str,
 ) -> bool {
     // Below a question there may be the band of its answer.
-    let is_above = context.cast.keys > 1 && served.key == QUESTION;
-    name_point(
-        context,
-        sheet,
-        (lookup_at(context, served), is_above),
-        words,
-        tone,
-    )
+    let prefers_above = context.scope.key_count > 1 && lookup.key == QUESTION;
+    let point = context.lookup_point(lookup);
+    label_point(context, canvas, point, prefers_above, text, tone)
 }
 
-/// Writes beside a point on a copy's row, clear of the bands if there is room. Returns whether there was any.
-fn name_point(
+/// Puts a label beside a point on a replica's row, clear of the bands if possible. Returns whether there was space.
+fn label_point(
     context: &Context<'_>,
-    sheet: &mut Sheet<'_>,
-    (at, is_above): (Point, bool),
-    words: &str,
+    canvas: &mut Canvas<'_>,
+    point: Point,
+    prefers_above: bool,
+    text: &str,
     tone: &str,
 ) -> bool {
     let (layout, class) = (context.layout, format!("haloed {tone}"));
-    let text = Text::plain(words, &class).sized(layout.type_size);
-    let clear = 0.5 * (layout.band_h() + text.height()) + 1.0;
-    let away = if is_above { -clear } else { clear };
-    let spots = [(7.0, away), (13.0, away), (7.0, -away), (13.0, 0.0)].map(|(gap, dy)| {
-        let left = text.area(at.x - gap - text.width(), at.y + dy);
-        let right = text.area(at.x + gap, at.y + dy);
+    let text = StyledText::new(text, &class).with_size(layout.font_size);
+    let clearance = 0.5 * (layout.band_h() + text.height()) + 1.0;
+    let dy = if prefers_above { -clearance } else { clearance };
+    let spots = [(7.0, dy), (13.0, dy), (7.0, -dy), (13.0, 0.0)].map(|(gap, dy)| {
+        let left = text.area(point.x - gap - text.width(), point.y + dy);
+        let right = text.area(point.x + gap, point.y + dy);
         [(left, TextAnchor::End), (right, TextAnchor::Start)]
     });
-    sheet.label_at_best(text, spots.as_flattened())
+    canvas.try_label_spots(text, spots.as_flattened())
 }
 
-/// Where a write was lost, and whether that copy has crashed. Otherwise it has become leader without the write, or dropped it.
-fn place_of_loss(context: &Context<'_>, harm: &Harm) -> Option<(Point, bool)> {
+/// Returns where a write was lost, and whether that replica has crashed. If not, it has become leader without the write, or
+/// dropped it.
+fn loss_point(context: &Context<'_>, harm: &Harm) -> Option<(Point, bool)> {
     let (moment, layout) = (context.moment, context.layout);
     let violation = &moment.run.violations()[harm.violation];
-    let records = [&violation.at]
-        .into_iter()
-        .chain(violation.evidence.iter().rev());
-    let kinds = records.filter_map(|seq| Some(moment.record(*seq)?.kind));
-    let culprit = kinds.clone().find_map(|kind| match kind {
+    let newest_first = std::iter::once(&violation.at).chain(violation.evidence.iter().rev());
+    let events = newest_first.filter_map(|seq| Some(moment.record(*seq)?.kind));
+    let culprit = events.clone().find_map(|event| match event {
         Kind::Crashed { node, .. } => Some((node, true)),
         Kind::Discarded { node, .. }
         | Kind::Restored { node, .. }
@@ -280,41 +270,37 @@ fn place_of_loss(context: &Context<'_>, harm: &Harm) -> Option<(Point, bool)> {
         _ => None,
     });
     let (node, has_crashed) = culprit.or_else(|| {
-        kinds.clone().find_map(|kind| match kind {
+        events.clone().find_map(|event| match event {
             Kind::Stored { node, .. } | Kind::Acknowledged { node, .. } => Some((node, false)),
             _ => None,
         })
     })?;
-    let at = Point::new(layout.x(harm.at.0), layout.row(Place::Node(node))?);
-    Some((at, has_crashed))
+    let point = Point::new(layout.x(harm.at.0), layout.row(Place::Node(node))?);
+    Some((point, has_crashed))
 }
 
-/// Draws a red line from a lost write to there.
+/// Draws a red line from a lost write's bar to where it was lost.
 fn draw_loss(
     context: &Context<'_>,
-    sheet: &mut Sheet<'_>,
+    canvas: &mut Canvas<'_>,
     harm: &Harm,
     write: WriteId,
 ) -> Option<()> {
-    let (layout, about) = (context.layout, About::Violation(harm.violation));
-    let (_, end_us) = bar_of(context, write, sheet.now_us)?;
-    let from = Point::new(layout.x(end_us), layout.person_y(harm.victim));
-    let (to, has_crashed) = place_of_loss(context, harm)?;
+    let (layout, depicts) = (context.layout, About::Violation(harm.violation));
+    let (_, end_us) = bar_times(context, write)?;
+    let from = Point::new(layout.x(end_us), layout.client_y(harm.victim));
+    let (to, has_crashed) = loss_point(context, harm)?;
     let (layer, tone) = if context.is_labelled(harm) {
         (Layer::Lines, "t-bad")
-    } else if bar_is_drawn(context, write, sheet) {
+    } else if may_bar_be_visible(context, canvas, write) {
         (Layer::FaintLines, "t-bad faint")
     } else {
         return None;
     };
-    sheet.line(layer, about, format!("lookup {tone}"), [from, to]);
+    canvas.add_line(layer, depicts, format!("lookup {tone}"), [from, to]);
     if !has_crashed {
-        sheet.add(
-            Layer::Dots,
-            about,
-            format!("pellet {tone}"),
-            Form::Circle(to, 5.0),
-        );
+        let dot = Form::Circle(to, 5.0);
+        canvas.add(Layer::Dots, depicts, format!("pellet {tone}"), dot);
     }
     Some(())
 }

@@ -1,258 +1,223 @@
-//! What happens to copies and links: crashes, cuts and new leaders.
+//! The faults in live traffic and what follows them: crashes, pauses, cut links, restarts and new leaders.
 //!
-//! A fault that lasts keeps its label at the left edge after its beginning has scrolled away.
+//! A lasting fault keeps its label at the left edge after its start has scrolled away. A list of texts holds alternatives, the
+//! longest first: the first one that fits is drawn.
 
 use narration::Wording;
-use replication::primitives::ids::{NodeId, PartitionId, Place};
+use replication::primitives::ids::{NodeId, PartitionId, Place, WriteId};
 use replication::trace::Kind;
 use run_index::timelines::{Cuts, Event, Status};
 use text::tr;
 
-use super::layout::LINE;
-use super::sheet::{Layer, Sheet, Text};
-use super::{About, Context, waits};
+use super::canvas::{Canvas, Layer};
+use super::context::Context;
+use super::styled_text::{LINE_H, StyledText};
+use super::{About, waits};
 use crate::shapes::geometry::{Point, Rect, path};
 use crate::shapes::glyphs;
 use crate::shapes::label::TextAnchor;
 use crate::shapes::shape::{Form, Shape};
 
-/// The room between the sign of an event and its label.
-const SIGN_W: f64 = 8.0;
+/// The distance from the centre of a crash's cross to its label, in pixels.
+const SYMBOL_GAP: f64 = 8.0;
+const CROSS_HALF_W: f64 = 6.0;
 
-pub(super) fn draw(context: &Context<'_>, sheet: &mut Sheet<'_>) {
-    let copies = context.layout.copies;
-    sheet.stand(
-        About::Nothing,
-        Shape::new("copies-ground", Form::Rect(copies, 0.0)),
-    );
+pub(super) fn draw(context: &Context<'_>, canvas: &mut Canvas<'_>) {
+    let background = Form::Rect(context.layout.replica_rows, 0.0);
+    canvas.add_fixed(About::Nothing, Shape::new("copies-ground", background));
     for node in context.moment.structure.replicas() {
-        draw_outages(context, sheet, node);
+        draw_outages(context, canvas, node);
     }
-    for span in context.timelines.cuts.spans(sheet.oldest_us, sheet.now_us) {
+    for span in (context.timelines.cuts).spans(canvas.oldest_us, canvas.now_us) {
         if !span.value.is_empty() {
-            draw_cuts(context, sheet, span.value, (span.from_us, span.until_us));
+            draw_partition(context, canvas, span.value, span.from_us, span.until_us);
+            label_single_cuts(context, canvas, span.value, span.from_us, span.until_us);
         }
     }
     for node in context.moment.structure.replicas() {
-        draw_events(context, sheet, node);
+        draw_events(context, canvas, node);
     }
 }
 
-fn notice(words: &str, is_harm: bool) -> Text<'_> {
-    Text {
-        ground: Some(if is_harm {
-            "notice-ground t-bad"
-        } else {
-            "notice-ground t-ink"
-        }),
-        ..Text::plain(words, "on-tone")
-    }
+/// Returns a text on a background in the colour of ink, or in red.
+fn notice(text: &str, is_red: bool) -> StyledText<'_> {
+    let background = if is_red {
+        "notice-ground t-bad"
+    } else {
+        "notice-ground t-ink"
+    };
+    StyledText::new(text, "on-tone").with_background(background)
 }
 
-/// Labels a lasting fault, if its row is high enough.
-fn label(
+/// Labels a lasting fault, if the rows are high enough.
+fn label_fault(
     context: &Context<'_>,
-    sheet: &mut Sheet<'_>,
+    canvas: &mut Canvas<'_>,
     span: Rect,
     has_ended: bool,
-    words: &[String],
-    is_harm: bool,
+    texts: &[String],
+    is_red: bool,
 ) {
-    if context.layout.copy_h >= LINE {
-        let texts = Vec::from_iter(words.iter().map(|words| notice(words, is_harm)));
-        sheet.sticky_label(span, has_ended, &texts, &texts);
+    if context.layout.replica_h >= LINE_H {
+        let texts = Vec::from_iter(texts.iter().map(|text| notice(text, is_red)));
+        canvas.add_sticky_label(span, has_ended, &texts, &texts);
     }
 }
 
-fn draw_outages(context: &Context<'_>, sheet: &mut Sheet<'_>, node: NodeId) {
-    let (moment, y) = (context.moment, context.layout.copy_y(node));
-    for span in context
-        .timelines
-        .copies
-        .of(node)
-        .status
-        .spans(sheet.oldest_us, sheet.now_us)
-    {
-        let mut words = match span.value {
+/// Marks and labels the periods during which a replica is down or paused.
+fn draw_outages(context: &Context<'_>, canvas: &mut Canvas<'_>, node: NodeId) {
+    let (moment, y) = (context.moment, context.layout.replica_y(node));
+    let status = &context.timelines.copies.of(node).status;
+    for span in status.spans(canvas.oldest_us, canvas.now_us) {
+        let (shortest_text, is_down) = match span.value {
             Status::Up => continue,
-            Status::Paused => vec![tr!(context: "state of a replica", "paused").to_owned()],
-            Status::Down { disk_lost } => {
-                let wiped = disk_lost.then(|| tr!("crashed, and lost its disk"));
-                wiped
-                    .into_iter()
-                    .chain([tr!("crashed")])
-                    .map(str::to_owned)
-                    .collect()
+            Status::Paused => (tr!(context: "state of a replica", "paused"), false),
+            Status::Down { .. } => (tr!("crashed"), true),
+        };
+        let lost_write = write_lost_in_crash(context, node, span.from_us);
+        let mut texts = if let Some(value) = lost_write.map(|write| moment.result_label(write)) {
+            vec![
+                tr!("crashed, with the only copy of {value}"),
+                tr!("crashed, {value} lost"),
+            ]
+        } else if is_down
+            && moment.is_leaderless()
+            && waits::have_writes_continued(context, span.from_us)
+        {
+            // That is what a leaderless system gains: it needs no failover.
+            vec![tr!("crashed, but writes go on").to_owned()]
+        } else if matches!(span.value, Status::Down { disk_lost: true }) {
+            vec![tr!("crashed, and lost its disk").to_owned()]
+        } else {
+            Vec::new()
+        };
+        texts.push(shortest_text.to_owned());
+        if is_down {
+            let centre = Point::new(context.layout.x(span.from_us), y);
+            let cross = Form::Path(glyphs::cross(centre, CROSS_HALF_W));
+            canvas.add(Layer::Dots, About::Nothing, "crash-sign", cross);
+        }
+        let outage = canvas.span_rect(span.from_us, span.until_us, y, 0.0);
+        let after_cross = Rect::new(outage.x + SYMBOL_GAP, y, outage.w - SYMBOL_GAP, 0.0);
+        let (has_ended, is_red) = (span.until_us.is_some(), lost_write.is_some());
+        label_fault(context, canvas, after_cross, has_ended, &texts, is_red);
+    }
+}
+
+/// Returns the newest drawn write that was lost because a replica crashed at a time, unless verdicts are hidden.
+fn write_lost_in_crash(context: &Context<'_>, node: NodeId, at_us: u64) -> Option<WriteId> {
+    let (_, write) = context.moment.lost_writes().find(|(record, write)| {
+        record.at.0 == at_us
+            && context.scope.has_write(context.moment, *write)
+            && matches!(record.kind, Kind::Crashed { node: crashed, .. } if crashed == node)
+    })?;
+    context.moment.display.verdicts.then_some(write)
+}
+
+/// Draws a network partition: shades the rows that are split off, and draws a boundary between neighbours on different sides.
+/// While the partition lasts, both continue to the right of the plot.
+fn draw_partition(
+    context: &Context<'_>,
+    canvas: &mut Canvas<'_>,
+    cuts: &Cuts,
+    from_us: u64,
+    until_us: Option<u64>,
+) {
+    let (layout, has_ended) = (context.layout, until_us.is_some());
+    let now_x = layout.past.right();
+    let rows = Vec::from_iter(layout.rows());
+    let sides = rows.chunk_by(|(a, _), (b, _)| cuts.minority_of(*a) == cuts.minority_of(*b));
+    for (index, side) in sides.enumerate() {
+        let ((first_place, first_row), (_, last_row)) = (side[0], side[side.len() - 1]);
+        let area = first_row.joined(last_row);
+        let in_plot = canvas.span_rect(from_us, until_us, area.centre().y, area.h);
+        let right_of_plot = Rect::new(now_x, area.y, layout.width() - now_x, area.h);
+        let mut add = |class: &'static str, form: fn(Rect) -> Form| {
+            canvas.add(Layer::Rows, About::Nothing, class, form(in_plot));
+            if !has_ended {
+                canvas.add_fixed(About::Nothing, Shape::new(class, form(right_of_plot)));
             }
         };
-        let loss = moment.lost_writes().find(|(record, write)| {
-            record.at.0 == span.from_us
-                && context.cast.has_write(moment, *write)
-                && matches!(record.kind, Kind::Crashed { node: of, .. } if of == node)
-        });
-        let loss = loss.filter(|_| moment.display.verdicts);
-        // That is what a system without a leader gains: it needs no failover.
-        if moment.is_leaderless()
-            && matches!(span.value, Status::Down { .. })
-            && waits::have_writes_gone_on(context, span.from_us)
-        {
-            words.splice(
-                ..words.len() - 1,
-                [tr!("crashed, but writes go on").to_owned()],
-            );
+        if cuts.minority_of(first_place).is_some() {
+            add("split-off", |area| Form::Rect(area, 0.0));
         }
-        if let Some(value) = loss.map(|(_, write)| moment.result_label(write)) {
-            words.splice(
-                ..words.len() - 1,
-                [
-                    tr!("crashed, with the only copy of {value}"),
-                    tr!("crashed, {value} lost"),
-                ],
-            );
+        if index > 0 {
+            let top_edge = |area: Rect| Form::Path(path("M# #h#", &[area.x, area.y, area.w]));
+            add("split-line", top_edge);
         }
-        if matches!(span.value, Status::Down { .. }) {
-            let at = Point::new(context.layout.x(span.from_us), y);
-            sheet.add(
-                Layer::Dots,
-                About::Nothing,
-                "crash-sign",
-                Form::Path(glyphs::cross(at, 6.0)),
-            );
-        }
-        let area = sheet.span(span.from_us, span.until_us, y, 0.0);
-        let after_sign = Rect::new(area.x + SIGN_W, y, area.w - SIGN_W, 0.0);
-        label(
-            context,
-            sheet,
-            after_sign,
-            span.until_us.is_some(),
-            &words,
-            loss.is_some(),
-        );
-    }
-}
-
-/// Shades the rows that are split off, and draws a frontier between two rows on different sides. While that lasts, both go
-/// on between the icons.
-fn draw_cuts(
-    context: &Context<'_>,
-    sheet: &mut Sheet<'_>,
-    cuts: &Cuts,
-    (from_us, until_us): (u64, Option<u64>),
-) {
-    let layout = context.layout;
-    let present = |area: Rect| {
-        Rect::new(
-            layout.past.right(),
-            area.y,
-            layout.size.0 - layout.past.right(),
-            area.h,
-        )
-    };
-    let rows = Vec::from_iter(layout.rows());
-    let is_same_side = |one: &(Place, Rect), next: &(Place, Rect)| {
-        cuts.minority_of(one.0) == cuts.minority_of(next.0)
-    };
-    let mut is_labelled = false;
-    for (index, side) in rows.chunk_by(is_same_side).enumerate() {
-        let area = side[0].1.joined(side[side.len() - 1].1);
-        let span = sheet.span(from_us, until_us, area.centre().y, area.h);
-        if cuts.minority_of(side[0].0).is_some() {
-            sheet.add(
-                Layer::Rows,
-                About::Nothing,
-                "split-off",
-                Form::Rect(span, 0.0),
-            );
-            sheet.stand_all(
-                until_us
-                    .is_none()
-                    .then(|| Shape::new("split-off", Form::Rect(present(area), 0.0))),
-            );
-        }
-        if index == 0 {
-            continue;
-        }
-        let frontier = |area: Rect| Form::Path(path("M# #h#", &[area.x, area.y, area.w]));
-        sheet.add(Layer::Rows, About::Nothing, "split-line", frontier(span));
-        sheet.stand_all(
-            until_us
-                .is_none()
-                .then(|| Shape::new("split-line", frontier(present(area)))),
-        );
-        if !std::mem::replace(&mut is_labelled, true) {
-            let words = [
+        // Only the first boundary has a label.
+        if index == 1 {
+            let texts = [
                 tr!("the network is split here"),
                 tr!(context: "the network", "split"),
             ];
-            label(
-                context,
-                sheet,
-                Rect { h: 0.0, ..span },
-                until_us.is_some(),
-                &words.map(str::to_owned),
-                false,
-            );
-        }
-    }
-    // A cut that splits nothing off is named on the row of its lower copy.
-    for (place, row) in &rows {
-        let Place::Node(node) = *place else { continue };
-        let is_cut = |other: &Place| {
-            cuts.separates(*place, *other) && cuts.minority_of(*place) == cuts.minority_of(*other)
-        };
-        let earlier = (0..node.0).map(|id| Place::Node(NodeId(id)));
-        let people = context.cast.people().map(Place::Client);
-        if let Some(other) = earlier.chain(people).find(is_cut) {
-            let words = [tr!(
-                "cut from {name}",
-                name = context.moment.place_name(other)
-            )];
-            let span = sheet.span(from_us, until_us, row.bottom() - 0.5 * LINE, 0.0);
-            label(context, sheet, span, until_us.is_some(), &words, false);
+            let (boundary, texts) = (Rect { h: 0.0, ..in_plot }, texts.map(str::to_owned));
+            label_fault(context, canvas, boundary, has_ended, &texts, false);
         }
     }
 }
 
-fn draw_events(context: &Context<'_>, sheet: &mut Sheet<'_>, node: NodeId) {
+/// Labels the cut links that split nothing off, each on the row of its lower replica.
+fn label_single_cuts(
+    context: &Context<'_>,
+    canvas: &mut Canvas<'_>,
+    cuts: &Cuts,
+    from_us: u64,
+    until_us: Option<u64>,
+) {
+    for (place, row) in context.layout.rows() {
+        let Place::Node(node) = place else { continue };
+        let is_cut = |other: &Place| {
+            cuts.separates(place, *other) && cuts.minority_of(place) == cuts.minority_of(*other)
+        };
+        let replicas_above = (0..node.0).map(|id| Place::Node(NodeId(id)));
+        let clients = context.scope.clients().map(Place::Client);
+        if let Some(other) = replicas_above.chain(clients).find(is_cut) {
+            let name = context.moment.place_name(other);
+            let texts = [tr!("cut from {name}")];
+            let span = canvas.span_rect(from_us, until_us, row.bottom() - 0.5 * LINE_H, 0.0);
+            label_fault(context, canvas, span, until_us.is_some(), &texts, false);
+        }
+    }
+}
+
+/// Labels a replica's promotions, restarts and fallbacks to asynchronous replication. A promotion also gets a crown.
+fn draw_events(context: &Context<'_>, canvas: &mut Canvas<'_>, node: NodeId) {
     let layout = context.layout;
     let events = &context.timelines.copies.of(node).events;
-    // If the first partition's leader takes over all of them, that is one event.
-    let takes_all = context.moment.options().shares_leader
+    // If the first partition's leader takes over all partitions, that is one event.
+    let leads_all = context.moment.options().shares_leader
         && (events.iter()).any(|(_, event)| matches!(event, Event::Promoted(PartitionId(0))));
+    let names_partition =
+        !leads_all && !layout.is_narrow && context.moment.structure.partitions == 2;
     for (at_us, event) in events {
-        if !(sheet.oldest_us..=sheet.now_us).contains(at_us) {
+        if !(canvas.oldest_us..=canvas.now_us).contains(at_us) {
             continue;
         }
-        let at = Point::new(layout.x(*at_us), layout.copy_y(node));
-        let words = match event {
-            Event::Promoted(PartitionId(1..)) if takes_all || context.cast.keys == 1 => continue,
-            Event::Promoted(partition) => {
-                let crown = glyphs::crown(Rect::around(at.moved(0.0, -4.0), 20.0, 13.0));
-                sheet.add(Layer::Dots, About::Nothing, "crown", Form::Path(crown));
-                match (context.moment.structure.partitions, partition.0) {
-                    _ if takes_all => tr!("now leads"),
-                    (2, 0) if !layout.is_narrow => tr!("now leads the questions"),
-                    (2, _) if !layout.is_narrow => tr!("now leads the answers"),
-                    _ => tr!("now leads"),
-                }
+        let point = Point::new(layout.x(*at_us), layout.replica_y(node));
+        let (text, gap) = match event {
+            Event::Promoted(PartitionId(1..)) if leads_all || context.scope.key_count == 1 => {
+                continue;
             }
-            Event::Restarted => tr!("restarts"),
-            Event::FellBack => tr!("stops waiting"),
+            Event::Promoted(partition) => {
+                let crown = glyphs::crown(Rect::around(point.moved(0.0, -4.0), 20.0, 13.0));
+                canvas.add(Layer::Dots, About::Nothing, "crown", Form::Path(crown));
+                let text = match partition {
+                    PartitionId(0) if names_partition => tr!("now leads the questions"),
+                    _ if names_partition => tr!("now leads the answers"),
+                    _ => tr!("now leads"),
+                };
+                (text, 1.6 * SYMBOL_GAP)
+            }
+            Event::Restarted => (tr!("restarts"), 0.0),
+            Event::FellBack => (tr!("stops waiting"), 0.0),
         };
-        let text = notice(words, false);
-        let gap = if matches!(event, Event::Promoted(_)) {
-            1.6 * SIGN_W
-        } else {
-            0.0
-        };
-        // Two elections soon after each other put the second label after the first.
-        let area = text.area(at.x + gap, at.y);
-        let mut areas = [0.0, area.w + 1.0].into_iter().map(|dx| Rect {
-            x: area.x + dx,
-            ..area
-        });
-        let _ = layout.copy_h >= LINE
-            && areas.any(|area| sheet.label(About::Nothing, text, area, TextAnchor::Start));
+        let text = notice(text, false);
+        let mut area = text.area(point.x + gap, point.y);
+        if layout.replica_h >= LINE_H && !canvas.try_label(text, area, TextAnchor::Start) {
+            // Of two elections soon after each other, the second has its label after that of the first.
+            area.x += area.w + 1.0;
+            canvas.try_label(text, area, TextAnchor::Start);
+        }
     }
 }

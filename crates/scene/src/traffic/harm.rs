@@ -1,4 +1,5 @@
-//! The violations in the picture's span of time, and their words. The picture and the cards both ask here.
+//! The violations that live traffic draws, called harms, and their descriptions. The picture and the cards of the promises both
+//! use them.
 
 use narration::Wording;
 use replication::primitives::ids::{ClientId, KeyId, OpId, Value, WriteId};
@@ -9,83 +10,83 @@ use replication::trace::{Action, Kind};
 use run_index::Moment;
 use text::tr;
 
-use super::cast::{QUESTION, is_drawn_read};
 use super::layout::SPAN_US;
+use super::scope::{QUESTION, is_drawn_read};
 use crate::index::SceneIndex;
 use crate::stage::people::wrong_read::WrongRead;
 
-/// A wrong read, or a write that was acknowledged and is lost.
+/// A violation that live traffic draws: a wrong read, or an acknowledged write that is lost.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Harm {
-    /// The index of its violation.
+    /// The index of the violation in the run.
     pub violation: usize,
-    /// The promise that it breaks.
+    /// The promise that is broken.
     pub promise: Promise,
-    /// When it happened.
+    /// When the violation happened.
     pub at: SimTime,
     /// When it leaves the picture.
     pub until: SimTime,
-    /// Who is harmed.
+    /// The client that made the read or the write.
     pub victim: ClientId,
     pub(super) kind: HarmKind,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(super) enum HarmKind {
-    Read {
+    WrongRead {
         op: OpId,
         /// The key whose value was too old.
         key: KeyId,
-        /// The value that contradicts it, by its read and its key: one of an earlier read, or another one of this read.
+        /// The read and the key of the value that contradicts the old one: an earlier read, or another key of this read.
         witness: Option<(OpId, KeyId)>,
     },
-    Loss(WriteId),
+    LostWrite(WriteId),
 }
 
-/// How a question or an answer is named.
+/// Whether a question or an answer is named in full.
 #[derive(Clone, Copy, PartialEq)]
-pub(super) enum Naming {
+pub(super) enum NameLength {
     /// "Question 13".
     Long,
     /// "Q13".
     Short,
 }
 
-impl Naming {
-    pub fn of_write(self, moment: &Moment<'_>, write: WriteId) -> String {
+impl NameLength {
+    pub fn write_name(self, moment: &Moment<'_>, write: WriteId) -> String {
         match self {
-            Naming::Long => moment.write_in_sentence(write),
-            Naming::Short => moment.result_label(write),
+            NameLength::Long => moment.write_in_sentence(write),
+            NameLength::Short => moment.result_label(write),
         }
     }
 
-    pub fn of_value(self, moment: &Moment<'_>, key: KeyId, value: Value) -> String {
+    pub fn value_name(self, moment: &Moment<'_>, key: KeyId, value: Value) -> String {
+        if value == Value::Absent {
+            return tr!(context: "what a read has seen", "nothing").into();
+        }
         match self {
-            _ if value == Value::Absent => tr!(context: "what a read has seen", "nothing").into(),
-            Naming::Long => moment.value_in_sentence(key, value),
-            Naming::Short => moment.value_label(key, value),
+            NameLength::Long => moment.value_in_sentence(key, value),
+            NameLength::Short => moment.value_label(key, value),
         }
     }
 }
 
 impl Harm {
-    /// The violation with this index, if some picture of live traffic draws it.
-    fn of(moment: &Moment<'_>, index: usize) -> Option<Harm> {
+    /// Returns the harm of the violation with this index, if the picture of some promise draws it.
+    fn from_violation(moment: &Moment<'_>, index: usize) -> Option<Harm> {
         let violation = &moment.run.violations()[index];
         let at = moment.run.records()[violation.at.index()].at;
-        let (victim, from, kind) = if is_loss(violation.promise) {
+        // The harm leaves the picture when the time `anchor` scrolls out of it.
+        let (victim, anchor, kind) = if forbids_lost_writes(violation.promise) {
             let write = *violation.writes.first()?;
-            (
-                moment.index.writes.get(write)?.op.client,
-                at,
-                HarmKind::Loss(write),
-            )
+            let writer = moment.index.writes.get(write)?.op.client;
+            (writer, at, HarmKind::LostWrite(write))
         } else if is_drawn_read(moment.run, violation) {
             let op = moment.wrong_read(violation)?;
-            // A read leaves as a whole, when its start does. A long one stays for most of the span all the same.
+            // A read leaves as a whole, when its start does. A long one still stays for at least half the span.
             let start = moment.record(moment.index.requests.get(op)?.invoked)?.at;
-            let from = start.max(SimTime(at.0.saturating_sub(SPAN_US / 2)));
-            (op.client, from, wrong_read(moment, violation, op)?)
+            let anchor = start.max(SimTime(at.0.saturating_sub(SPAN_US / 2)));
+            (op.client, anchor, wrong_read_kind(moment, violation, op)?)
         } else {
             return None;
         };
@@ -93,56 +94,60 @@ impl Harm {
             violation: index,
             promise: violation.promise,
             at,
-            until: from.after_us(SPAN_US),
+            until: anchor.after_us(SPAN_US),
             victim,
             kind,
         })
     }
 
-    /// Whether it has happened to this read.
-    pub(super) fn is_of(&self, read: OpId) -> bool {
-        matches!(self.kind, HarmKind::Read { op, .. } if op == read)
+    pub(super) fn is_of_read(&self, read: OpId) -> bool {
+        matches!(self.kind, HarmKind::WrongRead { op, .. } if op == read)
     }
 
-    /// What has happened, as its label says it: "Alice wrote Question 13, but saw Question 12".
+    /// Returns what has happened, as the callout says it: "Alice wrote Question 13, but saw Question 12".
     pub fn words(&self, run: &dyn Run, index: &SceneIndex) -> String {
-        self.named(&Moment::new(run, index), Naming::Long)
+        self.describe(&Moment::new(run, index), NameLength::Long)
     }
 
-    /// The newest write of a key that the read should have seen.
-    pub(super) fn missed(&self, moment: &Moment<'_>, key: KeyId) -> Option<WriteId> {
+    /// Returns the newest write of a key that the wrong read should have seen.
+    pub(super) fn missed_write(&self, moment: &Moment<'_>, key: KeyId) -> Option<WriteId> {
         let violation = &moment.run.violations()[self.violation];
-        let writes = evidence(moment, violation).filter_map(|kind| match kind {
+        let writes = evidence(moment, violation).filter_map(|event| match event {
             Kind::Invoked {
-                action: Action::Write { write, key: of, .. },
+                action:
+                    Action::Write {
+                        write,
+                        key: written,
+                        ..
+                    },
                 ..
-            } if of == key => Some(write),
+            } if written == key => Some(write),
             _ => None,
         });
         writes.max()
     }
 
-    pub(super) fn named(&self, moment: &Moment<'_>, naming: Naming) -> String {
+    pub(super) fn describe(&self, moment: &Moment<'_>, length: NameLength) -> String {
         let (op, key, witness) = match self.kind {
-            HarmKind::Read { op, key, witness } => (op, key, witness),
-            HarmKind::Loss(write) => {
-                let value = naming.of_write(moment, write);
+            HarmKind::WrongRead { op, key, witness } => (op, key, witness),
+            HarmKind::LostWrite(write) => {
+                let value = length.write_name(moment, write);
                 return tr!("{value} was “done”, but is lost");
             }
         };
         let violation = &moment.run.violations()[self.violation];
-        let seen = |(read, key): (OpId, KeyId)| {
-            evidence(moment, violation).find_map(|kind| match kind {
-                Kind::Saw {
-                    op, key: of, held, ..
-                } if (op, of) == (read, key) => Some(naming.of_value(moment, key, held.value)),
+        let value_read = |read_and_key: (OpId, KeyId)| {
+            evidence(moment, violation).find_map(|event| match event {
+                Kind::Saw { op, key, held, .. } if (op, key) == read_and_key => {
+                    Some(length.value_name(moment, key, held.value))
+                }
                 _ => None,
             })
         };
-        let missed = (self.missed(moment, key)).map(|write| naming.of_write(moment, write));
+        let missed = (self.missed_write(moment, key)).map(|write| length.write_name(moment, write));
         let who = moment.names.client(self.victim);
-        let old = seen((op, key)).unwrap_or_default();
-        match (self.promise, witness.and_then(seen), missed) {
+        let old = value_read((op, key)).unwrap_or_default();
+        match (self.promise, witness.and_then(value_read), missed) {
             (Promise::ReadYourWrites, _, Some(new)) => tr!("{who} wrote {new}, but saw {old}"),
             (Promise::MonotonicReads, Some(new), _) => tr!("{who} saw {new}, and later only {old}"),
             (_, Some(new), Some(missed)) if key == QUESTION => {
@@ -154,7 +159,7 @@ impl Harm {
     }
 }
 
-/// The violations of all promises in the picture's span of time, the oldest first.
+/// Returns the harms of all promises in the picture's span of time, the oldest first.
 pub fn harms_in_span(run: &dyn Run, index: &SceneIndex) -> Vec<Harm> {
     in_span(&Moment::new(run, index))
 }
@@ -165,58 +170,56 @@ pub(super) fn in_span(moment: &Moment<'_>) -> Vec<Harm> {
     harms
 }
 
-/// The violations from a moment on and up to the cursor, the oldest first.
+/// Returns the harms from a time up to the cursor, the oldest first.
 pub(super) fn since(moment: &Moment<'_>, from_us: u64) -> Vec<Harm> {
     if !moment.display.verdicts {
         return Vec::new();
     }
-    let (records, all) = (moment.run.records(), moment.run.violations());
-    let first = all.partition_point(|violation| records[violation.at.index()].at.0 < from_us);
-    let end = all.partition_point(|violation| violation.at.index() < moment.happened);
-    Vec::from_iter((first..end).filter_map(|index| Harm::of(moment, index)))
+    let (records, violations) = (moment.run.records(), moment.run.violations());
+    let first =
+        violations.partition_point(|violation| records[violation.at.index()].at.0 < from_us);
+    let end = violations.partition_point(|violation| violation.at.index() < moment.happened);
+    Vec::from_iter((first..end).filter_map(|index| Harm::from_violation(moment, index)))
 }
 
 /// Whether the picture of some promise draws a violation.
 pub fn is_drawn(run: &dyn Run, violation: &Violation) -> bool {
-    is_loss(violation.promise) || is_drawn_read(run, violation)
+    forbids_lost_writes(violation.promise) || is_drawn_read(run, violation)
 }
 
-/// The next moment after the cursor at which the cards or the headline may change, as far as the run is known: a violation
-/// enters or leaves the picture, or something happens to a copy or a link.
+/// Returns the next time after the cursor at which the cards or the headline may change, as far as the run is known: a violation
+/// enters or leaves the picture, or something happens to a replica or a link.
 pub fn next_news(run: &dyn Run, index: &SceneIndex) -> Option<SimTime> {
-    next_news_at(&Moment::new(run, index))
+    next_change_after(&Moment::new(run, index))
 }
 
-pub(super) fn next_news_at(moment: &Moment<'_>) -> Option<SimTime> {
-    let (records, all) = (moment.run.records(), moment.run.violations());
-    let future = &all[all.partition_point(|violation| violation.at.index() < moment.happened)..];
-    let next = future
-        .iter()
-        .find(|violation| is_drawn(moment.run, violation));
-    let turns = moment.index.events.state_changes();
-    let turn = turns.get(turns.partition_point(|seq| seq.index() < moment.happened));
-    let coming = [next.map(|violation| violation.at), turn.copied()];
-    let coming = (coming.into_iter().flatten()).map(|seq| records[seq.index()].at);
-    coming
-        .chain(in_span(moment).iter().map(|harm| harm.until))
-        .min()
+pub(super) fn next_change_after(moment: &Moment<'_>) -> Option<SimTime> {
+    let (records, violations) = (moment.run.records(), moment.run.violations());
+    let past = violations.partition_point(|violation| violation.at.index() < moment.happened);
+    let violation = (violations[past..].iter()).find(|violation| is_drawn(moment.run, violation));
+    let changes = moment.index.events.state_changes();
+    let change = changes.get(changes.partition_point(|seq| seq.index() < moment.happened));
+    let upcoming = [violation.map(|violation| violation.at), change.copied()];
+    let times = (upcoming.into_iter().flatten()).map(|seq| records[seq.index()].at);
+    (times.chain(in_span(moment).iter().map(|harm| harm.until))).min()
 }
 
-fn is_loss(promise: Promise) -> bool {
+fn forbids_lost_writes(promise: Promise) -> bool {
     matches!(
         promise,
         Promise::NoAckedWriteLost | Promise::NoSilentOverwrite
     )
 }
 
+/// Returns the events that prove a violation.
 fn evidence<'a>(moment: &'a Moment<'_>, violation: &'a Violation) -> impl Iterator<Item = Kind> {
     (violation.evidence.iter()).filter_map(|seq| Some(moment.record(*seq)?.kind))
 }
 
-fn wrong_read(moment: &Moment<'_>, violation: &Violation, op: OpId) -> Option<HarmKind> {
+fn wrong_read_kind(moment: &Moment<'_>, violation: &Violation, op: OpId) -> Option<HarmKind> {
     let wrong = WrongRead::of(moment, violation, op)?;
     let witness = match wrong {
-        WrongRead::WentBack(..) => evidence(moment, violation).find_map(|kind| match kind {
+        WrongRead::WentBack(..) => evidence(moment, violation).find_map(|event| match event {
             Kind::Saw {
                 op: earlier, key, ..
             } if earlier != op => Some((earlier, key)),
@@ -226,5 +229,5 @@ fn wrong_read(moment: &Moment<'_>, violation: &Violation, op: OpId) -> Option<Ha
         WrongRead::OwnWrite(..) | WrongRead::Old(_) => None,
     };
     let key = wrong.key();
-    Some(HarmKind::Read { op, key, witness })
+    Some(HarmKind::WrongRead { op, key, witness })
 }

@@ -1,4 +1,4 @@
-//! What a waiting or a failed request lacks, as in "needs 5, has 4".
+//! The status text of a request in live traffic that waits or has failed. It says what is missing, as in "needs 5, has 4".
 
 use std::ops::Range;
 
@@ -10,80 +10,114 @@ use run_index::Request;
 use run_index::timelines::{Event, Status, Write};
 use text::tr;
 
-use super::Context;
-use super::cast::{ALICE, QUESTION};
+use super::context::Context;
+use super::scope::{ALICE, QUESTION};
 
-/// When a request ended, and how. `None` while it waits.
-type End = Option<(u64, Outcome)>;
-
-/// What a request waits for.
-enum Lack {
-    Copies {
+/// Why a request can't complete.
+enum Blocker {
+    TooFewReplicas {
         need: usize,
         have: usize,
     },
-    Leader,
-    /// Another copy leads by now, but the request has not found it.
-    OldLeader,
-    /// A copy that has what the reader's session token names.
-    NewerCopy,
+    NoLeader,
+    /// Another replica has become leader, but the request has not found it.
+    SentToOldLeader,
+    /// The read needs a replica that has caught up with its session token.
+    ReplicaTooOld,
 }
 
-/// The words for a write that waits or has failed, the longest form first.
-pub(super) fn of_write(context: &Context<'_>, write: &Write, end: End) -> Vec<String> {
+/// Returns the status of a write that waits or has failed, as alternative texts, the longest first.
+pub(super) fn write_status(context: &Context<'_>, write: &Write) -> Vec<String> {
     let (moment, scenario) = (context.moment, context.moment.run.scenario());
-    let at_us = end.map_or(moment.now_us, |(at_us, _)| at_us);
-    let start_us = write.request(moment).start_us;
-    let in_reach = copies_in_reach(context, write.op.client, write.key, start_us);
-    let is_refused = matches!(end, Some((_, Outcome::Refused)));
-    let least = match scenario.settings.ack {
-        Ack::InSync { min, .. } if !moment.is_leaderless() => min,
-        _ => write_quorum(scenario),
+    let request = write.request(moment);
+    let (end_us, outcome) = request.outcome_by(moment.now_us).unzip();
+    let (start_us, until_us) = (request.start_us, end_us.unwrap_or(moment.now_us));
+    let reachable = |at_us| reachable_replicas(context, write.op.client, write.key, at_us);
+    let is_refused = outcome == Some(Outcome::Refused);
+    let blocker = if is_refused || scenario.is_chain() {
+        let need = match scenario.settings.ack {
+            Ack::InSync { min, .. } if !moment.is_leaderless() => min,
+            _ => write_quorum(scenario),
+        };
+        let lacks_leader = is_refused && !moment.is_leaderless();
+        too_few_replicas(need.into(), reachable(start_us))
+            .or(lacks_leader.then_some(Blocker::NoLeader))
+    } else if let Some(progress) = write.progress.at(until_us)
+        && (progress.leader).is_none_or(|leader| is_up(context, leader, until_us))
+    {
+        too_few_replicas(progress.need.into(), progress.confirmed.len())
+    } else {
+        Some(leader_blocker(context, start_us..until_us))
     };
-    let lack = match write.progress.at(at_us) {
-        _ if is_refused || scenario.is_chain() => copies(least.into(), in_reach)
-            .or((!moment.is_leaderless() && is_refused).then_some(Lack::Leader)),
-        Some(progress) if (progress.leader).is_none_or(|leader| is_up(context, leader, at_us)) => {
-            copies(progress.need.into(), progress.confirmed.len())
-        }
-        _ => Some(missing_leader(context, start_us..at_us)),
-    };
-    let is_repaired = copies_in_reach(context, write.op.client, write.key, at_us) > in_reach;
-    words(lack, end, is_repaired)
+    status_texts(blocker, outcome, reachable(until_us) > reachable(start_us))
 }
 
-/// The same for a read.
-pub(super) fn of_read(context: &Context<'_>, read: &Request, end: End) -> Vec<String> {
+/// Returns the status of a read that waits or has failed, as alternative texts, the longest first.
+pub(super) fn read_status(context: &Context<'_>, read: &Request) -> Vec<String> {
     let (moment, settings) = (context.moment, &context.moment.run.scenario().settings);
-    let at_us = end.map_or(moment.now_us, |(at_us, _)| at_us);
-    let served = (read.lookups.iter()).filter(|served| served.at_us <= at_us);
-    let served = served.filter(|served| served.key == QUESTION);
-    let answered = served.fold(0, |bits, served| bits | served.node.bit());
-    let have = match end {
-        Some((_, Outcome::Refused)) => {
-            copies_in_reach(context, read.op.client, QUESTION, read.start_us)
-        }
-        _ => answered.count_ones() as usize,
+    let (end_us, outcome) = read.outcome_by(moment.now_us).unzip();
+    let (start_us, until_us) = (read.start_us, end_us.unwrap_or(moment.now_us));
+    let reachable = |at_us| reachable_replicas(context, read.op.client, QUESTION, at_us);
+    let have = if outcome == Some(Outcome::Refused) {
+        reachable(start_us)
+    } else {
+        let lookups = (read.lookups.iter())
+            .filter(|lookup| lookup.at_us <= until_us && lookup.key == QUESTION);
+        let replica_bits = lookups.fold(0, |bits, lookup| bits | lookup.node.bit());
+        replica_bits.count_ones() as usize
     };
-    let lack = match settings.reads {
-        _ if moment.is_leaderless() => copies(settings.r.into(), have),
+    let blocker = match settings.reads {
+        _ if moment.is_leaderless() => too_few_replicas(settings.r.into(), have),
         ReadPolicy::Leader | ReadPolicy::LeaderAfterWrite { .. } => {
-            Some(missing_leader(context, read.start_us..at_us))
+            Some(leader_blocker(context, start_us..until_us))
         }
-        ReadPolicy::SessionToken { .. } => Some(Lack::NewerCopy),
-        _ => copies(1, have),
+        ReadPolicy::SessionToken { .. } => Some(Blocker::ReplicaTooOld),
+        _ => too_few_replicas(1, have),
     };
-    let in_reach = |at_us| copies_in_reach(context, read.op.client, QUESTION, at_us);
-    words(lack, end, in_reach(at_us) > in_reach(read.start_us))
+    status_texts(blocker, outcome, reachable(until_us) > reachable(start_us))
 }
 
-fn missing_leader(context: &Context<'_>, wait_us: Range<u64>) -> Lack {
+fn too_few_replicas(need: usize, have: usize) -> Option<Blocker> {
+    (have < need).then_some(Blocker::TooFewReplicas { need, have })
+}
+
+/// Returns why no leader has served a request during its wait.
+fn leader_blocker(context: &Context<'_>, wait_us: Range<u64>) -> Blocker {
     let mut replicas = context.moment.structure.replicas();
     if replicas.any(|node| was_promoted(context, node, &wait_us)) {
-        Lack::OldLeader
+        Blocker::SentToOldLeader
     } else {
-        Lack::Leader
+        Blocker::NoLeader
     }
+}
+
+/// `outcome` is `None` while the request waits. `is_repaired` says that replicas have come back since it was sent.
+fn status_texts(
+    blocker: Option<Blocker>,
+    outcome: Option<Outcome>,
+    is_repaired: bool,
+) -> Vec<String> {
+    let reason = blocker.map(|blocker| match blocker {
+        Blocker::TooFewReplicas { need, have } if is_repaired => {
+            tr!(context: "copies", "needs {need}, has {have} (sent before the repair)")
+        }
+        Blocker::SentToOldLeader => tr!(context: "a request", "went to the old leader").to_owned(),
+        Blocker::TooFewReplicas { need, have } => {
+            tr!(context: "copies", "needs {need}, has {have}")
+        }
+        Blocker::NoLeader => tr!(context: "a request", "needs a leader").to_owned(),
+        Blocker::ReplicaTooOld => tr!(context: "a read", "needs a newer copy").to_owned(),
+    });
+    let failure = match outcome {
+        None => {
+            return vec![reason.unwrap_or_else(|| tr!(context: "a write", "waiting").to_owned())];
+        }
+        Some(Outcome::Unknown) => tr!("no answer"),
+        Some(_) => tr!(context: "a request", "refused"),
+    };
+    let both = (reason.as_ref()).map(|value| tr!("{name}: {value}", name = failure));
+    let texts = [both, reason, Some(failure.to_owned())];
+    texts.into_iter().flatten().collect()
 }
 
 fn was_promoted(context: &Context<'_>, node: NodeId, span_us: &Range<u64>) -> bool {
@@ -91,40 +125,15 @@ fn was_promoted(context: &Context<'_>, node: NodeId, span_us: &Range<u64>) -> bo
     events.any(|(at_us, event)| matches!(event, Event::Promoted(_)) && span_us.contains(at_us))
 }
 
-fn copies(need: usize, have: usize) -> Option<Lack> {
-    (have < need).then_some(Lack::Copies { need, have })
-}
-
-/// `is_repaired` says that copies have come back since the request was sent.
-fn words(lack: Option<Lack>, end: End, is_repaired: bool) -> Vec<String> {
-    let lack = lack.map(|lack| match lack {
-        Lack::Copies { need, have } if is_repaired => {
-            tr!(context: "copies", "needs {need}, has {have} (sent before the repair)")
-        }
-        Lack::OldLeader => tr!(context: "a request", "went to the old leader").to_owned(),
-        Lack::Copies { need, have } => tr!(context: "copies", "needs {need}, has {have}"),
-        Lack::Leader => tr!(context: "a request", "needs a leader").to_owned(),
-        Lack::NewerCopy => tr!(context: "a read", "needs a newer copy").to_owned(),
-    });
-    let result = match end {
-        None => return vec![lack.unwrap_or_else(|| tr!(context: "a write", "waiting").to_owned())],
-        Some((_, Outcome::Unknown)) => tr!("no answer"),
-        Some(_) => tr!(context: "a request", "refused"),
-    };
-    let whole = (lack.as_ref()).map(|value| tr!("{name}: {value}", name = result));
-    Vec::from_iter([whole, lack, Some(result.to_owned())].into_iter().flatten())
-}
-
 fn is_up(context: &Context<'_>, node: NodeId, at_us: u64) -> bool {
     *context.timelines.copies.of(node).status.at(at_us) == Status::Up
 }
 
-/// How many of a key's copies run on a person's side of the network at a moment.
-fn copies_in_reach(context: &Context<'_>, client: ClientId, key: KeyId, at_us: u64) -> usize {
+/// Returns how many of a key's replicas are up and on a client's side of any network partition.
+fn reachable_replicas(context: &Context<'_>, client: ClientId, key: KeyId, at_us: u64) -> usize {
     let cuts = context.timelines.cuts.at(at_us);
     let side = cuts.minority_of(Place::Client(client));
-    let copies = context.moment.structure.copies_of(key);
-    copies
+    (context.moment.structure.copies_of(key))
         .filter(|node| is_up(context, *node, at_us) && cuts.minority_of(Place::Node(*node)) == side)
         .count()
 }
@@ -132,19 +141,16 @@ fn copies_in_reach(context: &Context<'_>, client: ClientId, key: KeyId, at_us: u
 /// Whether a write had to wait for an election before any leader took it.
 pub(super) fn has_waited_for_leader(context: &Context<'_>, write: &Write) -> bool {
     let request = write.request(context.moment);
-    let Some(end_us) = request.end.map(|end| end.at_us) else {
+    let Some(end) = request.end else {
         return false;
     };
-    let leader = write
-        .progress
-        .at(end_us)
-        .as_ref()
-        .and_then(|progress| progress.leader);
-    leader.is_some_and(|leader| was_promoted(context, leader, &(request.start_us..end_us)))
+    let progress = write.progress.at(end.at_us).as_ref();
+    let leader = progress.and_then(|progress| progress.leader);
+    leader.is_some_and(|leader| was_promoted(context, leader, &(request.start_us..end.at_us)))
 }
 
-/// Whether Alice's writes have gone on since a moment: one is "done", and none has failed.
-pub(super) fn have_writes_gone_on(context: &Context<'_>, since_us: u64) -> bool {
+/// Whether at least one of Alice's writes has succeeded since a time, and none has failed.
+pub(super) fn have_writes_continued(context: &Context<'_>, since_us: u64) -> bool {
     let requests = context.moment.index.requests.all().iter();
     let writes = requests.filter(|request| request.is_write() && request.op.client == ALICE);
     let ends = writes.filter_map(|write| write.outcome_by(context.moment.now_us));
