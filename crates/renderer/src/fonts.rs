@@ -1,4 +1,4 @@
-//! The fonts that pictures bring, and those of the system for other scripts.
+//! Text layout for exported pictures: with the bundled fonts, and with the system's fonts as a fallback for other scripts.
 //!
 //! The system's fonts are read only if a text needs them. So other pictures are the same on every machine.
 
@@ -8,65 +8,72 @@ use std::sync::Arc;
 use resvg::usvg::fontdb::{Database, FaceInfo, Source, Style};
 use resvg::usvg::{Group, Node, Options, Tree};
 
-/// The families of texts. Those after the first are for other programs that open an SVG.
+/// The `font-family` of all text. The families after the first are for other programs that open an SVG.
 pub const SANS: &str = "Inter, 'DejaVu Sans', Verdana, Arial, sans-serif";
 
-/// `fonts/subset.sh` makes them. DejaVu is the fallback for signs that Inter lacks, such as ✔ and ≡.
-const BROUGHT: [&[u8]; 4] = [
+/// `fonts/subset.sh` makes these. DejaVu is the fallback for symbols that Inter lacks, such as ✔ and ≡.
+const BUNDLED: [&[u8]; 4] = [
     include_bytes!("../fonts/Inter-Regular.ttf"),
     include_bytes!("../fonts/Inter-Bold.ttf"),
     include_bytes!("../fonts/DejaVuSansMono.ttf"),
     include_bytes!("../fonts/DejaVuSansMono-Bold.ttf"),
 ];
 
+/// The fonts that are loaded so far.
 pub struct Fonts {
     options: Options<'static>,
+    /// The system's fonts, once a character has needed them.
     system: Option<Database>,
-    /// The characters for which a font of the system was sought.
-    sought: BTreeSet<char>,
+    /// The characters for which a fallback font was searched.
+    searched: BTreeSet<char>,
+    /// The characters that no font has.
     missing: BTreeSet<char>,
 }
 
 impl Fonts {
     pub fn new() -> Fonts {
         let mut options = Options::default();
-        for font in BROUGHT {
+        for font in BUNDLED {
             let source = Source::Binary(Arc::new(font));
             options.fontdb_mut().load_font_source(source);
         }
         Fonts {
             options,
             system: None,
-            sought: BTreeSet::new(),
+            searched: BTreeSet::new(),
             missing: BTreeSet::new(),
         }
     }
 
-    pub fn missing(&self) -> impl Iterator<Item = char> {
+    pub fn missing_characters(&self) -> impl Iterator<Item = char> {
         self.missing.iter().copied()
     }
 
-    /// Reads an SVG, and finds the glyphs of its texts.
+    /// Parses an SVG and lays out its text. If characters lack a glyph, it loads fallback fonts and tries again.
     pub fn lay_out(&mut self, svg: &str) -> Result<Tree, String> {
         loop {
             let tree = Tree::from_str(svg, &self.options).map_err(|error| error.to_string())?;
             let mut missing = BTreeSet::new();
-            find_boxes(tree.root(), &mut missing);
-            let fonts = self.options.fontdb.len();
+            collect_missing(tree.root(), &mut missing);
+            let font_count = self.options.fontdb.len();
             for character in &missing {
-                self.seek(*character);
+                self.load_fallback(*character);
             }
-            if self.options.fontdb.len() == fonts {
+            if self.options.fontdb.len() == font_count {
                 self.missing.append(&mut missing);
                 return Ok(tree);
             }
         }
     }
 
-    /// Adds a font of the system that has a character, unless one of ours has it.
-    fn seek(&mut self, character: char) {
-        let ours = &self.options.fontdb;
-        if !self.sought.insert(character) || ours.faces().any(|face| has(ours, face, character)) {
+    /// Loads the plainest system font that has a character, unless a loaded font has it.
+    fn load_fallback(&mut self, character: char) {
+        let loaded = &self.options.fontdb;
+        if !self.searched.insert(character)
+            || loaded
+                .faces()
+                .any(|face| has_glyph(loaded, face, character))
+        {
             return;
         }
         let system = self.system.get_or_insert_with(|| {
@@ -77,13 +84,13 @@ impl Fonts {
         // This font of macOS has a box for every character. It would hide both a real glyph and the lack of one.
         let is_real = |face: &&FaceInfo| !face.post_script_name.contains("LastResort");
         let real = system.faces().filter(is_real);
-        let fitting = real.filter(|face| has(system, face, character));
-        let plainest = fitting.min_by_key(|face| {
+        let candidates = real.filter(|face| has_glyph(system, face, character));
+        let plainest = candidates.min_by_key(|face| {
             let name = &face.post_script_name;
-            let boldness = face.weight.0.abs_diff(400);
+            let weight_difference = face.weight.0.abs_diff(400);
             (
                 face.style != Style::Normal,
-                boldness,
+                weight_difference,
                 !name.contains("Sans"),
                 face.monospaced,
                 name,
@@ -96,7 +103,7 @@ impl Fonts {
 }
 
 /// Whether a font has the outline of a character. Fonts of emoji may have only small images, which are not painted.
-fn has(fonts: &Database, face: &FaceInfo, character: char) -> bool {
+fn has_glyph(fonts: &Database, face: &FaceInfo, character: char) -> bool {
     let found = fonts.with_face_data(face.id, |data, index| {
         let face = ttf_parser::Face::parse(data, index).ok()?;
         face.glyph_bounding_box(face.glyph_index(character)?)
@@ -104,13 +111,16 @@ fn has(fonts: &Database, face: &FaceInfo, character: char) -> bool {
     found.flatten().is_some()
 }
 
-/// Collects the characters that have no glyph.
-fn find_boxes(group: &Group, missing: &mut BTreeSet<char>) {
+/// Collects the characters that got glyph 0, the box that stands for a missing one.
+fn collect_missing(group: &Group, missing: &mut BTreeSet<char>) {
     for node in group.children() {
         match node {
-            Node::Group(group) => find_boxes(group, missing),
+            Node::Group(group) => collect_missing(group, missing),
             Node::Text(text) => {
-                let glyphs = text.layouted().iter().flat_map(|it| &it.positioned_glyphs);
+                let glyphs = text
+                    .layouted()
+                    .iter()
+                    .flat_map(|span| &span.positioned_glyphs);
                 let boxes = glyphs.filter(|glyph| glyph.id.0 == 0);
                 missing.extend(boxes.flat_map(|glyph| glyph.text.chars()));
             }
@@ -130,7 +140,7 @@ mod tests {
     fn characters(folder: &Path, all: &mut BTreeSet<char>) {
         for path in test_support::files(folder)
             .iter()
-            .filter(|it| !it.ends_with("tests.rs"))
+            .filter(|path| !path.ends_with("tests.rs"))
         {
             let text = fs::read_to_string(path).unwrap();
             let lines = text.lines().take_while(|line| *line != "mod tests {");
@@ -152,7 +162,7 @@ mod tests {
                 system: Some(system),
                 ..Fonts::new()
             };
-            fonts.seek('a');
+            fonts.load_fallback('a');
             assert_eq!(fonts.options.fontdb.len(), taken, "{name}");
         }
     }
@@ -170,8 +180,8 @@ mod tests {
         assert!(all.contains(&'✓'));
         let fonts = Fonts::new().options.fontdb;
         for face in fonts.faces() {
-            let signs = all.iter().filter(|it| !it.is_whitespace());
-            let missing: String = signs.filter(|it| !has(&fonts, face, **it)).collect();
+            let signs = all.iter().filter(|c| !c.is_whitespace());
+            let missing: String = signs.filter(|c| !has_glyph(&fonts, face, **c)).collect();
             assert_eq!(missing, "", "{}", face.post_script_name);
         }
     }

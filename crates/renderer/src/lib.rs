@@ -20,9 +20,9 @@ use resvg::usvg::Tree;
 pub use animation::FrameTiming;
 use fonts::Fonts;
 pub use sheets::Theme;
-use style::{Styled, Styler};
+use style::{StyledDrawing, Styler};
 
-/// Makes files of drawings. Each method fails, with a sentence, only if a drawing is not what the scene writes.
+/// Turns drawings into the bytes of files. Each method fails, with an error message, only if a drawing is not what the scene writes.
 pub struct Renderer {
     styler: Styler,
     fonts: Fonts,
@@ -30,7 +30,7 @@ pub struct Renderer {
 }
 
 impl Renderer {
-    /// A painter whose PNGs and GIFs have `scale` pixels for each pixel of a drawing.
+    /// Returns a renderer whose PNGs and GIFs have `scale` pixels for each pixel of a drawing.
     pub fn new(theme: Theme, scale: f32) -> Renderer {
         Renderer {
             styler: Styler::new(theme),
@@ -39,28 +39,28 @@ impl Renderer {
         }
     }
 
-    /// The characters that were painted as boxes so far, because no font has them.
+    /// Returns the characters that were painted as boxes so far, because no font has them.
     pub fn missing(&self) -> impl Iterator<Item = char> {
-        self.fonts.missing()
+        self.fonts.missing_characters()
     }
 
-    /// SVG that needs no style sheet. Its texts are texts, so the program that shows it chooses their fonts.
+    /// Renders SVG that needs no style sheet. Text stays text, so the program that shows it chooses the fonts.
     pub fn svg(&mut self, drawing: &str) -> Result<Vec<u8>, String> {
-        Ok(self.styler.style(drawing)?.whole().into_bytes())
+        Ok(self.styler.style(drawing)?.to_svg().into_bytes())
     }
 
-    /// A PNG.
+    /// Renders a PNG.
     pub fn png(&mut self, drawing: &str) -> Result<Vec<u8>, String> {
         let styled = self.styler.style(drawing)?;
         let mut pixels = self.canvas(&styled)?;
-        self.paint(&styled.whole(), &mut pixels)?;
-        png(&pixels).map_err(|error| error.to_string())
+        self.paint(&styled.to_svg(), &mut pixels)?;
+        encode_png(&pixels).map_err(|error| error.to_string())
     }
 
-    /// A PDF of one page, with its fonts. A pixel of the drawing is a point.
+    /// Renders a PDF of one page, with its fonts embedded. A pixel of the drawing is a point.
     pub fn pdf(&mut self, drawing: &str) -> Result<Vec<u8>, String> {
         let styled = self.styler.style(drawing)?;
-        let tree = self.fonts.lay_out(&styled.whole())?;
+        let tree = self.fonts.lay_out(&styled.to_svg())?;
         let size = Size::from_wh(tree.size().width(), tree.size().height());
         let size = size.ok_or("the drawing has no size")?;
         let mut document = Document::new();
@@ -70,27 +70,27 @@ impl Renderer {
         document.finish().map_err(|error| error.to_string())
     }
 
-    /// A GIF that repeats. `draw` gets the number of a frame, in rising order, and all its drawings have one size.
+    /// Renders a looping GIF. `draw` is called with rising frame indexes, and must return drawings of one size.
     pub fn gif(
         &mut self,
         timings: &[FrameTiming],
         draw: &mut dyn FnMut(usize) -> String,
     ) -> Result<Vec<u8>, String> {
         let mut animation = Animation::new(timings);
-        // The layers of the last frame, each with the pixels of all layers up to it.
+        // The layers of the last frame, each with the pixels of all layers up to it. Unchanged lower layers are reused.
         let mut painted: Vec<(String, Pixmap)> = Vec::new();
-        for (number, timing) in timings.iter().enumerate() {
+        for (index, timing) in timings.iter().enumerate() {
             if animation.has_room_for(*timing) {
-                let styled = self.styler.style(&draw(number))?;
+                let styled = self.styler.style(&draw(index))?;
                 let pairs = painted.iter().zip(&styled.layers);
-                let same = pairs.take_while(|((old, _), new)| old == *new).count();
-                painted.truncate(same);
-                for layer in &styled.layers[same..] {
+                let unchanged = pairs.take_while(|((old, _), new)| old == *new).count();
+                painted.truncate(unchanged);
+                for layer in &styled.layers[unchanged..] {
                     let mut pixels = match painted.last() {
                         Some((_, below)) => below.clone(),
                         None => self.canvas(&styled)?,
                     };
-                    self.paint(&styled.with(layer), &mut pixels)?;
+                    self.paint(&styled.svg_with(layer), &mut pixels)?;
                     painted.push((layer.clone(), pixels));
                 }
                 let (_, pixels) = painted.last().ok_or("the drawing is empty")?;
@@ -101,7 +101,7 @@ impl Renderer {
         animation.finish().map_err(|error| error.to_string())
     }
 
-    fn canvas(&self, styled: &Styled) -> Result<Pixmap, String> {
+    fn canvas(&self, styled: &StyledDrawing) -> Result<Pixmap, String> {
         let [width, height] = styled
             .size
             .map(|length| (length * self.scale).round() as u32);
@@ -111,22 +111,22 @@ impl Renderer {
     fn paint(&mut self, svg: &str, pixels: &mut Pixmap) -> Result<(), String> {
         let tree: Tree = self.fonts.lay_out(svg)?;
         // The drawing covers whole pixels, so that no edge is transparent.
-        let across = pixels.width() as f32 / tree.size().width();
-        let down = pixels.height() as f32 / tree.size().height();
+        let scale_x = pixels.width() as f32 / tree.size().width();
+        let scale_y = pixels.height() as f32 / tree.size().height();
         resvg::render(
             &tree,
-            Transform::from_scale(across, down),
+            Transform::from_scale(scale_x, scale_y),
             &mut pixels.as_mut(),
         );
         Ok(())
     }
 }
 
-/// `Pixmap::encode_png` hardly compresses, and keeps the alpha channel, which no picture uses.
-fn png(pixels: &Pixmap) -> Result<Vec<u8>, png::EncodingError> {
-    let mut colours = Vec::with_capacity(pixels.data().len());
+/// Replaces `Pixmap::encode_png`, which hardly compresses, and keeps the alpha channel that no picture uses.
+fn encode_png(pixels: &Pixmap) -> Result<Vec<u8>, png::EncodingError> {
+    let mut rgb = Vec::with_capacity(pixels.data().len());
     for pixel in pixels.data().as_chunks::<4>().0 {
-        colours.extend_from_slice(&pixel[..3]);
+        rgb.extend_from_slice(&pixel[..3]);
     }
     let mut file = Vec::new();
     let mut encoder = png::Encoder::new(&mut file, pixels.width(), pixels.height());
@@ -134,7 +134,7 @@ fn png(pixels: &Pixmap) -> Result<Vec<u8>, png::EncodingError> {
     encoder.set_compression(png::Compression::Balanced);
     encoder.set_filter(png::Filter::NoFilter);
     let mut writer = encoder.write_header()?;
-    writer.write_image_data(&colours)?;
+    writer.write_image_data(&rgb)?;
     writer.finish()?;
     Ok(file)
 }

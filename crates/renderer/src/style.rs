@@ -1,5 +1,6 @@
-//! Gives each shape of a drawing its look as attributes, as a browser would compute it. Programs for slides and print know
-//! neither style sheets nor variables.
+//! Inlines the page's CSS into an SVG drawing: runs the cascade as a browser would, and writes the results as attributes.
+//!
+//! Programs for slides and print know neither style sheets nor variables.
 
 use std::collections::HashMap;
 use std::fmt::Write;
@@ -10,9 +11,9 @@ use simplecss::{AttributeOperator, Element, PseudoClass, Selector};
 use text::escape;
 
 use crate::fonts::SANS;
-use crate::sheets::{PropertyValues, Rule, Theme, WITHOUT, computed, rules};
+use crate::sheets::{PropertyValues, Rule, Theme, WITHOUT, evaluate, parse_rules};
 
-/// The properties that a picture has, besides those of variables. Groups pass all of them on.
+/// The supported properties that an element inherits from its group.
 const INHERITED: [&str; 11] = [
     "fill",
     "fill-opacity",
@@ -26,23 +27,23 @@ const INHERITED: [&str; 11] = [
     "font-family",
     "font-weight",
 ];
-/// The two that groups don't pass on.
-const OWN: [&str; 2] = ["opacity", "display"];
+/// The supported properties that are not inherited.
+const NOT_INHERITED: [&str; 2] = ["opacity", "display"];
 
-/// A drawing with its looks.
-pub struct Styled {
+/// A drawing with its styles inlined.
+pub struct StyledDrawing {
     pub size: [f32; 2],
-    /// Its groups, from the bottom up.
+    /// The markup of each child of the root, in drawing order.
     pub layers: Vec<String>,
 }
 
-impl Styled {
-    pub fn whole(&self) -> String {
-        self.with(&self.layers.concat())
+impl StyledDrawing {
+    pub fn to_svg(&self) -> String {
+        self.svg_with(&self.layers.concat())
     }
 
-    /// An SVG of this size with other content.
-    pub fn with(&self, content: &str) -> String {
+    /// Returns an SVG of this size with other content.
+    pub fn svg_with(&self, content: &str) -> String {
         let [width, height] = self.size;
         format!(
             "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"{width}\" height=\"{height}\" viewBox=\"0 0 {width} {height}\" \
@@ -54,19 +55,20 @@ impl Styled {
 /// Applies the page's style sheets.
 pub struct Styler {
     theme: Theme,
-    /// From the weakest to the strongest.
+    /// Sorted by rising specificity.
     rules: Vec<Rule>,
-    /// The values of elements, by the names and classes from the root down to them. No rule depends on anything else.
-    known: HashMap<String, Rc<PropertyValues>>,
+    /// The computed values of elements, by their path: the tag names and classes from the root down. No rule depends on anything else.
+    cache: HashMap<String, Rc<PropertyValues>>,
 }
 
 impl Styler {
     pub fn new(theme: Theme) -> Styler {
-        let mut rules = rules();
+        let mut rules = parse_rules();
         for rule in &mut rules {
-            rule.declarations.retain(|(name, _)| is_needed(name));
+            rule.declarations.retain(|(name, _)| is_supported(name));
         }
         rules.retain(|rule| !rule.declarations.is_empty());
+        // A last rule sets the bundled font, and a white background for the light theme.
         let mut declarations = vec![("--font", SANS)];
         declarations.extend((theme == Theme::Light).then_some(("--bg", "#ffffff")));
         let selector = "svg".to_owned();
@@ -74,49 +76,62 @@ impl Styler {
             selector,
             declarations,
         });
-        rules.sort_by_cached_key(|rule| Selector::parse(&rule.selector).map(|it| it.specificity()));
-        let known = HashMap::new();
+        rules.sort_by_cached_key(|rule| {
+            Selector::parse(&rule.selector).map(|parsed| parsed.specificity())
+        });
+        let cache = HashMap::new();
         Styler {
             theme,
             rules,
-            known,
+            cache,
         }
     }
 
-    pub fn style(&mut self, drawing: &str) -> Result<Styled, String> {
+    /// Parses a drawing, and inlines its styles.
+    pub fn style(&mut self, drawing: &str) -> Result<StyledDrawing, String> {
         let document = Document::parse(drawing).map_err(|error| error.to_string())?;
         let root = document.root_element();
-        let length = |name| root.attribute(name).and_then(|it| it.parse().ok());
-        let (path, values) = self.values(root, "", &PropertyValues::new());
+        let length = |name| root.attribute(name).and_then(|value| value.parse().ok());
+        let (path, values) = self.compute_values(root, "", &PropertyValues::new());
         let layers = root.children().filter(Node::is_element).map(|layer| {
             let mut out = String::new();
             self.write(layer, &path, &values, &mut out);
             out
         });
-        Ok(Styled {
+        Ok(StyledDrawing {
             layers: layers.collect(),
             size: ["width", "height"].map(|name| length(name).unwrap_or_default()),
         })
     }
 
-    fn write(&mut self, node: Node, around: &str, inherited: &PropertyValues, out: &mut String) {
-        let (path, values) = self.values(node, around, inherited);
-        if values.get("display").is_some_and(|it| it == "none") {
+    /// Writes an element and its children, with their computed styles instead of their classes.
+    fn write(
+        &mut self,
+        node: Node,
+        parent_path: &str,
+        inherited: &PropertyValues,
+        out: &mut String,
+    ) {
+        let (path, values) = self.compute_values(node, parent_path, inherited);
+        if values.get("display").is_some_and(|value| value == "none") {
             return;
         }
-        let name = node.tag_name().name();
-        let _ = write!(out, "<{name}");
-        let own = node.attributes().map(|it| (it.name(), it.value()));
-        let own = own.filter(|(name, _)| *name != "class" && !INHERITED.contains(name));
-        let looks = values.iter().map(|(name, value)| (*name, value.as_str()));
-        let looks = looks.filter(|(look, _)| {
-            *look == "opacity" || !matches!(name, "g" | "title") && INHERITED.contains(look)
-        });
-        for (name, value) in own.chain(looks) {
+        let tag = node.tag_name().name();
+        let _ = write!(out, "<{tag}");
+        let attributes = node
+            .attributes()
+            .map(|attribute| (attribute.name(), attribute.value()));
+        let kept = attributes.filter(|(name, _)| *name != "class" && !INHERITED.contains(name));
+        // Each shape gets the inherited properties itself, so a group needs only its opacity.
+        let is_shape = !matches!(tag, "g" | "title");
+        let styles = values.iter().map(|(name, value)| (*name, value.as_str()));
+        let styles =
+            styles.filter(|(name, _)| *name == "opacity" || is_shape && INHERITED.contains(name));
+        for (name, value) in kept.chain(styles) {
             let _ = write!(out, " {name}=\"{}\"", escape::markup(portable(name, value)));
         }
         out.push('>');
-        match name {
+        match tag {
             "g" => {
                 out.push('\n');
                 for child in node.children().filter(Node::is_element) {
@@ -125,51 +140,55 @@ impl Styler {
             }
             _ => *out += &escape::markup(node.text().unwrap_or_default()),
         }
-        let _ = writeln!(out, "</{name}>");
+        let _ = writeln!(out, "</{tag}>");
     }
 
-    /// The path of an element, and its values.
-    fn values(
+    /// Returns the path of an element, which is its key in the cache, and its computed values.
+    fn compute_values(
         &mut self,
         node: Node,
-        around: &str,
+        parent_path: &str,
         inherited: &PropertyValues,
     ) -> (String, Rc<PropertyValues>) {
-        let [class, line] = ["class", "stroke-width"].map(|name| node.attribute(name));
-        let path = format!("{around}>{} {class:?} {line:?}", node.tag_name().name());
-        if let Some(values) = self.known.get(&path) {
+        let [class, stroke_width] = ["class", "stroke-width"].map(|name| node.attribute(name));
+        let path = format!(
+            "{parent_path}>{} {class:?} {stroke_width:?}",
+            node.tag_name().name()
+        );
+        if let Some(values) = self.cache.get(&path) {
             return (path, Rc::clone(values));
         }
         let matches = |rule: &&Rule| {
-            Selector::parse(&rule.selector).is_some_and(|it| it.matches(&Matched(node)))
+            Selector::parse(&rule.selector)
+                .is_some_and(|selector| selector.matches(&SelectorTarget(node)))
         };
         let matching = self.rules.iter().filter(matches);
         // Any rule is stronger than an attribute. Variables come first, because their names begin with a dash.
         let mut declared =
-            PropertyValues::from_iter(line.map(|width| ("stroke-width", width.to_owned())));
+            PropertyValues::from_iter(stroke_width.map(|width| ("stroke-width", width.to_owned())));
         for (name, value) in matching.flat_map(|rule| &rule.declarations) {
             declared.insert(name, (*value).to_owned());
         }
         let mut values = inherited.clone();
-        values.retain(|name, _| !OWN.contains(name));
+        values.retain(|name, _| !NOT_INHERITED.contains(name));
         // A variable may use another one that comes later, so they are computed twice.
         let variables = declared.iter().filter(|(name, _)| name.starts_with("--"));
         for (name, value) in variables.chain(&declared) {
-            if let Some(value) = computed(value, &values, self.theme) {
+            if let Some(value) = evaluate(value, &values, self.theme) {
                 values.insert(name, value);
             }
         }
         let values = Rc::new(values);
-        self.known.insert(path.clone(), Rc::clone(&values));
+        self.cache.insert(path.clone(), Rc::clone(&values));
         (path, values)
     }
 }
 
-fn is_needed(property: &str) -> bool {
-    property.starts_with("--") || INHERITED.contains(&property) || OWN.contains(&property)
+fn is_supported(property: &str) -> bool {
+    property.starts_with("--") || INHERITED.contains(&property) || NOT_INHERITED.contains(&property)
 }
 
-/// A value as programs for SVG 1.1 understand it.
+/// Converts a value so that programs for SVG 1.1 understand it.
 fn portable<'a>(property: &str, value: &'a str) -> &'a str {
     match (property, value.parse::<u32>()) {
         ("font-weight", Ok(501..)) => "bold",
@@ -180,11 +199,11 @@ fn portable<'a>(property: &str, value: &'a str) -> &'a str {
 }
 
 /// An element, as selectors see it.
-struct Matched<'a, 'input>(Node<'a, 'input>);
+struct SelectorTarget<'a, 'input>(Node<'a, 'input>);
 
-impl Element for Matched<'_, '_> {
+impl Element for SelectorTarget<'_, '_> {
     fn parent_element(&self) -> Option<Self> {
-        self.0.parent_element().map(Matched)
+        self.0.parent_element().map(SelectorTarget)
     }
 
     fn prev_sibling_element(&self) -> Option<Self> {
@@ -196,6 +215,7 @@ impl Element for Matched<'_, '_> {
     }
 
     fn attribute_matches(&self, name: &str, operator: AttributeOperator<'_>) -> bool {
+        // A selector asks either for a class, or with `WITHOUT` for its absence.
         let has_class = operator.matches(self.0.attribute("class").unwrap_or_default());
         name == if has_class { "class" } else { WITHOUT }
     }
@@ -220,7 +240,8 @@ mod tests {
             .map(|name| (name, "#000".to_owned()));
         let mut styler = Styler::new(Theme::Dark);
         let root = Document::parse("<svg/>").unwrap();
-        let (_, variables) = styler.values(root.root_element(), "", &PropertyValues::from(colours));
+        let (_, variables) =
+            styler.compute_values(root.root_element(), "", &PropertyValues::from(colours));
         assert!(styler.rules.len() > 150);
         for Rule {
             selector,
@@ -233,7 +254,7 @@ mod tests {
                 "{selector}"
             );
             for (name, value) in declarations.iter().filter(|(name, _)| *name != "--shadow") {
-                let value = computed(value, &variables, Theme::Dark);
+                let value = evaluate(value, &variables, Theme::Dark);
                 assert!(value.is_some(), "{selector}: {name}");
             }
         }

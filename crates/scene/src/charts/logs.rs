@@ -1,6 +1,6 @@
-//! How far each replica is behind the leader, from the records of its logs.
+//! Computes each replica's replication lag behind the leader from a run's trace, for protocols with a log.
 //!
-//! A replica is behind by the entries of the leader's log that it does not show yet. Its lag in time is the age of
+//! A replica is behind by the entries of the leader's log that its reads don't show yet. Its lag in time is the age of
 //! the oldest of them. The leader is the replica that was promoted last. Its log still counts after it is gone.
 
 use replication::facts::{ReplicaLog, ReplicaLogs};
@@ -9,50 +9,50 @@ use replication::primitives::ordered::Ordered;
 use replication::scenario::{Structure, Visible};
 use replication::trace::{Kind, Record};
 
-use super::lag::Behind;
+use super::lag::Lag;
 
-/// The lag of all replicas.
+/// Tracks the lag of all replicas.
 #[derive(Clone, Debug)]
 pub(super) struct LogLag {
     pub logs: ReplicaLogs,
-    partitions: Vec<Partition>,
+    partitions: Vec<PartitionState>,
     /// Whether a replica that restarts waits for the commit index before it shows what is on its disk.
-    waits: bool,
+    waits_for_commit: bool,
 }
 
 #[derive(Clone, Debug, Default)]
-struct Partition {
+struct PartitionState {
     leader: Option<usize>,
     epoch: u32,
     /// By replica.
     progress: Vec<Progress>,
     /// When each entry was first added to a log.
-    first_us: Ordered<Position, u64>,
+    first_appended_us: Ordered<Position, u64>,
 }
 
 #[derive(Clone, Copy, Debug, Default)]
 struct Progress {
-    /// Up to which index reads show the log.
+    /// The last index that reads show.
     applied: u32,
-    /// Up to which index the log is known to be the same as the leader's.
-    common: u32,
+    /// The last index up to which the log is known to match the leader's.
+    matched: u32,
 }
 
 impl LogLag {
     pub fn new(structure: &Structure, visible: Visible) -> Self {
-        let partition = Partition {
+        let partition = PartitionState {
             progress: vec![Progress::default(); structure.nodes.into()],
-            ..Partition::default()
+            ..PartitionState::default()
         };
         LogLag {
             logs: ReplicaLogs::new(structure),
             partitions: vec![partition; structure.partitions.into()],
-            waits: visible == Visible::OnCommit,
+            waits_for_commit: visible == Visible::OnCommit,
         }
     }
 
-    /// Takes in a record. Returns whether the lag of any replica may have changed.
-    pub fn take(&mut self, record: &Record) -> bool {
+    /// Processes the next record of the trace. Returns whether the lag of any replica may have changed.
+    pub fn apply(&mut self, record: &Record) -> bool {
         self.logs.take(record);
         match record.kind {
             Kind::Appended {
@@ -67,9 +67,9 @@ impl LogLag {
                 position,
                 ..
             } => {
-                let of = self.of(partition);
-                of.truncate(node, position.index.saturating_sub(1));
-                of.first_us.or_insert(position, record.at.0);
+                let state = self.partition_mut(partition);
+                state.truncate(node, position.index.saturating_sub(1));
+                state.first_appended_us.or_insert(position, record.at.0);
             }
             Kind::Persisted { .. } => {}
             Kind::Applied {
@@ -77,7 +77,8 @@ impl LogLag {
                 partition,
                 position,
             } => {
-                self.of(partition).progress[usize::from(node.0)].applied = position.index;
+                let state = self.partition_mut(partition);
+                state.progress[usize::from(node.0)].applied = position.index;
             }
             Kind::Promoted {
                 node,
@@ -85,81 +86,80 @@ impl LogLag {
                 epoch,
                 ..
             } => {
-                let of = self.of(partition);
-                if epoch >= of.epoch {
-                    (of.leader, of.epoch) = (Some(usize::from(node.0)), epoch);
-                    of.progress.iter_mut().for_each(|one| one.common = 0);
+                let state = self.partition_mut(partition);
+                if epoch >= state.epoch {
+                    (state.leader, state.epoch) = (Some(usize::from(node.0)), epoch);
+                    for replica in &mut state.progress {
+                        replica.matched = 0;
+                    }
                 }
             }
             Kind::Crashed { node, .. } | Kind::Restored { node, .. } | Kind::Restarted { node } => {
-                self.show_disk(node)
+                self.reset_to_disk(node)
             }
             _ => return false,
         }
         true
     }
 
-    /// How far a replica is behind, over all partitions.
-    pub fn behind(&mut self, node: usize) -> Behind {
-        let mut total = Behind::default();
-        for (of, partition) in self.partitions.iter_mut().zip(0..) {
-            if let Some(behind) = of.behind(node, self.logs.of(PartitionId(partition))) {
-                total.add(behind);
+    /// Returns a replica's lag, over all partitions.
+    pub fn lag(&mut self, node: usize) -> Lag {
+        let mut total = Lag::default();
+        for (state, partition) in self.partitions.iter_mut().zip(0..) {
+            if let Some(lag) = state.lag(node, self.logs.of(PartitionId(partition))) {
+                total.add(lag);
             }
         }
         total
     }
 
-    /// A replica has only what is on its disk.
-    fn show_disk(&mut self, node: NodeId) {
-        for (of, partition) in self.partitions.iter_mut().zip(0..) {
+    /// After a crash, a restart or a restore, a replica has only what is on its disk.
+    fn reset_to_disk(&mut self, node: NodeId) {
+        for (state, partition) in self.partitions.iter_mut().zip(0..) {
+            let logs = self.logs.of(PartitionId(partition));
             // A manager has no log.
-            if let Some(log) = self
-                .logs
-                .of(PartitionId(partition))
-                .get(usize::from(node.0))
-            {
-                of.truncate(node, log.last_index());
-                if !self.waits {
-                    of.progress[usize::from(node.0)].applied = log.last_index();
+            if let Some(log) = logs.get(usize::from(node.0)) {
+                state.truncate(node, log.last_index());
+                if !self.waits_for_commit {
+                    state.progress[usize::from(node.0)].applied = log.last_index();
                 }
             }
         }
     }
 
-    fn of(&mut self, partition: PartitionId) -> &mut Partition {
+    fn partition_mut(&mut self, partition: PartitionId) -> &mut PartitionState {
         &mut self.partitions[usize::from(partition.0)]
     }
 }
 
-impl Partition {
-    /// A replica's log has changed after this index.
-    fn truncate(&mut self, node: NodeId, keep: u32) {
+impl PartitionState {
+    /// Forgets the progress beyond `kept_index`, because a replica's log has changed there.
+    fn truncate(&mut self, node: NodeId, kept_index: u32) {
         let node = usize::from(node.0);
-        self.progress[node].applied = self.progress[node].applied.min(keep);
+        self.progress[node].applied = self.progress[node].applied.min(kept_index);
         for (other, progress) in self.progress.iter_mut().enumerate() {
             if other == node || self.leader == Some(node) {
-                progress.common = progress.common.min(keep);
+                progress.matched = progress.matched.min(kept_index);
             }
         }
     }
 
-    fn behind(&mut self, node: usize, logs: &[ReplicaLog]) -> Option<Behind> {
+    /// Returns `None` for the leader, without a leader, and for a replica that is caught up.
+    fn lag(&mut self, node: usize, logs: &[ReplicaLog]) -> Option<Lag> {
         let leader = &logs[self.leader.filter(|leader| *leader != node)?];
-        let Progress { applied, common } = &mut self.progress[node];
+        let Progress { applied, matched } = &mut self.progress[node];
         let is_same = |index| {
-            leader
-                .position(index)
-                .is_some_and(|it| logs[node].position(index) == Some(it))
+            let entry = leader.position(index);
+            entry.is_some() && entry == logs[node].position(index)
         };
-        while is_same(*common + 1) {
-            *common += 1;
+        while is_same(*matched + 1) {
+            *matched += 1;
         }
-        let shown = (*common).min(*applied);
-        let oldest = leader.position(shown + 1)?;
-        Some(Behind {
-            entries: leader.last_index() - shown,
-            since_us: self.first_us.get(oldest).copied(),
+        let visible = (*matched).min(*applied);
+        let oldest_missing = leader.position(visible + 1)?;
+        Some(Lag {
+            entries: leader.last_index() - visible,
+            since_us: self.first_appended_us.get(oldest_missing).copied(),
         })
     }
 }

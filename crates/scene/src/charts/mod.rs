@@ -1,21 +1,24 @@
-//! Measurements as small charts at the cursor. Each row has a name, a picture and a number.
+//! The measurements of one run as small charts: lag, latency, load and so on. Each row of a chart has a name, a plot and a value.
 //!
-//! The names and numbers would be enough for a table, so the charts need no other text for screen readers. A chart
-//! with a time axis shows everything that is known of the run, and the page veils the part after the cursor. Every
-//! number, and every chart without a time axis, covers only what has happened.
+//! The names and values would be enough for a table, so the charts need no other text for screen readers. A chart with a time axis
+//! shows all of the run that is simulated, and the page veils the part after the cursor (the playback position). Every value, and
+//! every chart without a time axis, covers only what has happened up to the cursor.
 
+mod data;
 mod draw;
 mod lag;
 mod logs;
 mod recovery;
 mod registers;
-mod tally;
 #[cfg(test)]
 mod tests;
 mod trilemma;
 
+use std::cmp::Reverse;
+
+use narration::quantity::{duration, listed};
 use replication::measure::{Latency, latency};
-use replication::primitives::ids::KeyId;
+use replication::primitives::ids::{KeyId, NodeId};
 use replication::run::Run;
 use replication::scenario::ProtocolKind;
 use replication::trace::Outcome;
@@ -23,32 +26,31 @@ use text::language::sentences;
 use text::time::in_ms;
 use text::{tr, trn};
 
+pub use data::ChartData;
 pub use draw::{ChartShape, PLOT_H, PLOT_W};
 pub use recovery::recovery;
-pub use tally::ChartData;
 pub use trilemma::{Measure, trilemma};
 
 use crate::shapes::tone::Tone;
 use crate::timeline::length_us;
-use draw::{Axis, Plot};
-use lag::Behind;
-use narration::quantity::{duration, listed};
-use tally::Ended;
+use data::EndedOp;
+use draw::Plot;
+use lag::{Lag, Steps};
 
 /// A chart.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Chart {
-    /// Its name in the page.
+    /// The ID by which the page knows the chart.
     pub id: &'static str,
-    /// Its title.
+    /// The title.
     pub title: &'static str,
-    /// What it says at the cursor.
+    /// A summary at the cursor.
     pub sentence: String,
-    /// Its rows, at least one.
+    /// The rows, at least one.
     pub rows: Vec<ChartRow>,
     /// Where the cursor is, as a share of the width; `None` if the axis does not show time.
     pub cursor: Option<f64>,
-    /// The labels at the left and the right end of its axis.
+    /// The labels at the left and the right end of the axis.
     pub ends: [String; 2],
 }
 
@@ -59,179 +61,126 @@ pub struct ChartRow {
     pub name: String,
     /// The value at the cursor.
     pub value: String,
-    /// Whether that is good or bad.
+    /// The colour of the value, which says whether it is good or bad.
     pub tone: Tone,
-    /// Its picture, which is [`PLOT_W`] wide and [`PLOT_H`] high.
+    /// The plot, which is [`PLOT_W`] wide and [`PLOT_H`] high.
     pub shapes: Vec<ChartShape>,
 }
 
-/// All charts that a run has, at its cursor. The tally must have been updated.
-pub fn charts(run: &dyn Run, tally: &ChartData) -> Vec<Chart> {
-    let happened = run.happened().min(tally.known());
-    let length_us = length_us(run).max(1);
+/// Returns all charts of a run at its cursor. `data` must be up to date.
+pub fn charts(run: &dyn Run, data: &ChartData) -> Vec<Chart> {
     let now_us = run.now().0;
-    let look = Look {
+    let builder = ChartBuilder {
         run,
-        tally,
-        happened,
+        data,
+        happened: run.happened().min(data.known()),
         now_us,
-        known_us: run.records().last().map_or(0, |last| last.at.0).max(now_us),
-        axis: Axis::Time { length_us },
-        length_us,
+        simulated_us: run.records().last().map_or(0, |last| last.at.0).max(now_us),
+        length_us: length_us(run).max(1),
     };
     vec![
-        look.lag(),
-        look.copies(),
-        look.waits(),
-        look.answers(),
-        look.reads(),
-        look.load(),
+        builder.lag_chart(),
+        builder.copies_chart(),
+        builder.latency_chart(),
+        builder.outcomes_chart(),
+        builder.reads_chart(),
+        builder.load_chart(),
     ]
 }
 
-/// A test for one way in which an operation can end.
-type IsOne = fn(&Ended) -> bool;
-
-/// A run at its cursor, as the charts see it.
-struct Look<'a> {
+struct ChartBuilder<'a> {
     run: &'a dyn Run,
-    tally: &'a ChartData,
+    data: &'a ChartData,
+    /// How many records of the trace are before the cursor.
     happened: usize,
     now_us: u64,
-    known_us: u64,
+    /// How far the run is simulated, and how long it is.
+    simulated_us: u64,
     length_us: u64,
-    axis: Axis,
 }
 
-impl Look<'_> {
-    fn node(&self, node: usize) -> String {
-        let names = &self.run.scenario().names.nodes;
-        text::language::name(names.get(node).map_or("", String::as_str)).to_owned()
-    }
-
-    fn over_time(
-        &self,
-        id: &'static str,
-        title: &'static str,
-        sentence: String,
-        rows: Vec<ChartRow>,
-    ) -> Chart {
-        Chart {
-            id,
-            title,
-            sentence,
-            rows,
-            cursor: Some(self.now_us.min(self.length_us) as f64 / self.length_us as f64),
-            ends: ["0 s".to_owned(), duration(self.length_us)],
-        }
-    }
-
-    fn lag(&self) -> Chart {
-        let most = |steps: &lag::Steps<Behind>, happened: usize, until_us: u64| {
-            let steps = steps.before(happened);
-            let ends = steps.iter().skip(1).map(|step| step.at_us);
-            let ends = ends.chain([until_us]);
-            let ages = steps.iter().zip(ends);
-            ages.map(|(step, end_us)| step.is.us_at(end_us)).max()
-        };
-        let lags = &self.tally.lag;
-        // Without a leader, some replicas may have no copy of any key. They can't lack anything.
-        let scenario = self.run.scenario();
-        let structure = &scenario.structure;
-        let keys = (0..scenario.names.keys.len() as u8).map(KeyId);
-        let copies: Vec<usize> = keys
-            .flat_map(|key| structure.copies_of(key))
-            .map(|node| usize::from(node.0))
-            .collect();
-        let has_copies =
-            |node: usize| structure.kind != ProtocolKind::Leaderless || copies.contains(&node);
-        let highest = lags
+impl ChartBuilder<'_> {
+    fn lag_chart(&self) -> Chart {
+        let lags = &self.data.lag;
+        let peaks_us = lags
             .iter()
-            .filter_map(|steps| most(steps, usize::MAX, self.known_us));
-        let highest_us = highest.max().unwrap_or(0);
-        let row = |(node, steps): (usize, &lag::Steps<Behind>)| {
-            let behind = steps.at(self.happened).unwrap_or_default();
+            .filter_map(|steps| peak_lag_us(steps, usize::MAX, self.simulated_us));
+        let lag_max_us = peaks_us.max().unwrap_or(0);
+        let row = |(node, steps): (usize, &Steps<Lag>)| {
+            let lag = steps.at(self.happened).unwrap_or_default();
+            let (value, tone) = match lag.entries {
+                0 if !self.stores_data(node) => (tr!("no copy").to_owned(), Tone::Muted),
+                0 => (tr!("caught up").to_owned(), Tone::Ok),
+                entries => {
+                    let age = duration(lag.age_us(self.now_us));
+                    (format!("−{entries} · {age}"), Tone::Warn)
+                }
+            };
             ChartRow {
-                name: self.node(node),
-                value: match behind.entries {
-                    0 if !has_copies(node) => tr!("no copy").to_owned(),
-                    0 => tr!("caught up").to_owned(),
-                    entries => format!("−{entries} · {}", duration(behind.us_at(self.now_us))),
-                },
-                tone: match behind.entries {
-                    0 if !has_copies(node) => Tone::Muted,
-                    0 => Tone::Ok,
-                    _ => Tone::Warn,
-                },
-                shapes: Plot::new(self.axis).ages(&steps.0, self.known_us, highest_us),
+                name: self.node_name(node),
+                value,
+                tone,
+                shapes: Plot::new(self.length_us).lag_area(&steps.0, self.simulated_us, lag_max_us),
             }
         };
         let rows: Vec<ChartRow> = lags.iter().enumerate().map(row).collect();
-        let so_far = lags.iter().enumerate().filter_map(|(node, steps)| {
-            most(steps, self.happened, self.now_us).map(|us| (us, node))
+        let peaks_so_far = lags.iter().enumerate().filter_map(|(node, steps)| {
+            peak_lag_us(steps, self.happened, self.now_us).map(|us| (us, node))
         });
-        let sentence = match so_far.max_by_key(|(us, node)| (*us, usize::MAX - node)) {
+        let sentence = match peaks_so_far.max_by_key(|(us, node)| (*us, Reverse(*node))) {
             Some((us, node)) if us > 0 => tr!(
                 "At most {lag} so far, at {replica}. Full height: {highest}.",
                 lag = duration(us),
-                replica = self.node(node),
-                highest = duration(highest_us)
+                replica = self.node_name(node),
+                highest = duration(lag_max_us)
             ),
             _ => tr!("No replica has fallen behind yet.").to_owned(),
         };
-        self.over_time("lag", tr!("How far behind each replica is"), sentence, rows)
+        self.time_chart("lag", tr!("How far behind each replica is"), sentence, rows)
     }
 
-    fn copies(&self) -> Chart {
-        let now = self.tally.copies.at(self.happened);
-        let value = now.map_or("–".to_owned(), |now| {
-            tr!(context: "a number out of all", "{some} of {all}", some = now.have, all = now.of)
+    fn copies_chart(&self) -> Chart {
+        let current = self.data.copies.at(self.happened);
+        let value = current.map_or("–".to_owned(), |copies| {
+            tr!(context: "a number out of all", "{some} of {all}", some = copies.holders, all = copies.replicas)
         });
-        let sentence = match now {
+        let sentence = match current {
             None => tr!("No write is “done” yet.").to_owned(),
-            Some(now) => trn!(
-                now.of,
+            Some(copies) => trn!(
+                copies.replicas,
                 "#{write}, the newest acknowledged write, or what replaced it, is on {some} of {all} disk.",
                 "#{write}, the newest acknowledged write, or what replaced it, is on {some} of {all} disks.",
-                write = now.write.0,
-                some = now.have,
-                all = now.of
+                write = copies.write.0,
+                some = copies.holders,
+                all = copies.replicas
             ),
         };
-        let tone = match now {
-            Some(now) if now.have == 0 => Tone::Bad,
-            Some(now) if now.have == 1 && now.of > 1 => Tone::Warn,
+        let tone = match current {
+            Some(copies) if copies.holders == 0 => Tone::Bad,
+            Some(copies) if copies.holders == 1 && copies.replicas > 1 => Tone::Warn,
             Some(_) => Tone::Ok,
             None => Tone::Muted,
         };
-        let steps = &self.tally.copies.0;
-        let shapes = Plot::new(self.axis).shares(steps, self.known_us);
         let row = ChartRow {
             name: tr!("on disk").to_owned(),
             value,
             tone,
-            shapes,
+            shapes: Plot::new(self.length_us).copies_area(&self.data.copies.0, self.simulated_us),
         };
         let title = tr!("Copies of the newest write");
-        self.over_time("copies", title, sentence, vec![row])
+        self.time_chart("copies", title, sentence, vec![row])
     }
 
-    fn waits(&self) -> Chart {
-        let ended = self.tally.ended_before(self.happened);
-        let took = |write: bool| -> Vec<u64> {
-            let answered = ended
-                .iter()
-                .filter(|op| op.is_answered() && op.write == write);
-            answered.map(|op| op.took_us).collect()
-        };
-        let all = [true, false].map(|is_write| (is_write, took(is_write)));
-        let longest_us = all.iter().flat_map(|(_, took)| took).max().copied();
-        let longest_us = longest_us.unwrap_or(0).max(1);
-        let mut said = Vec::new();
-        let mut rows = Vec::new();
-        for (is_write, took) in all {
-            let number = took.len();
-            let (name, counted) = if is_write {
+    fn latency_chart(&self) -> Chart {
+        let ended = self.data.operations_before(self.happened);
+        let successes = || ended.iter().filter(|op| op.succeeded());
+        let longest_us = successes().map(|op| op.latency_us).fold(1, u64::max);
+        let (mut counts, mut rows) = (Vec::new(), Vec::new());
+        for is_write in [true, false] {
+            let of_kind = successes().filter(|op| op.is_write() == is_write);
+            let latencies_us: Vec<u64> = of_kind.map(|op| op.latency_us).collect();
+            let number = latencies_us.len();
+            let (name, count) = if is_write {
                 (
                     tr!(context: "plural noun", "writes"),
                     trn!(number, "{number} write", "{number} writes"),
@@ -242,36 +191,36 @@ impl Look<'_> {
                     trn!(number, "{number} read", "{number} reads"),
                 )
             };
-            let shapes = Plot::new(Axis::Wait { longest_us });
-            let of = latency(took.clone());
-            let Some(Latency { p50, p99 }) = of else {
-                rows.push(ChartRow::empty(name));
-                continue;
-            };
-            said.push(counted);
-            rows.push(ChartRow {
+            let mut row = ChartRow {
                 name: name.to_owned(),
-                value: both(p50, p99),
-                tone: Tone::Ink,
-                shapes: shapes.marks_of(took.into_iter(), Tone::Client, &[p50, p99]),
-            });
+                value: "–".to_owned(),
+                tone: Tone::Muted,
+                shapes: Vec::new(),
+            };
+            if let Some(Latency { p50, p99 }) = latency(latencies_us.clone()) {
+                counts.push(count);
+                (row.value, row.tone) = (percentiles_text(p50, p99), Tone::Ink);
+                let plot = Plot::new(longest_us);
+                row.shapes = plot.histogram(latencies_us.into_iter(), Tone::Client, &[p50, p99]);
+            }
+            rows.push(row);
         }
-        let left_out = ended.iter().filter(|op| !op.is_answered()).count();
-        let mut sentence = if said.is_empty() {
+        let mut sentence = if counts.is_empty() {
             tr!("Nothing has been answered yet.").to_owned()
         } else {
             tr!(
                 "p50 and p99 are of {operations}: half, and 99 in 100, took no longer.",
-                operations = listed(&said)
+                operations = listed(&counts)
             )
         };
+        let left_out = ended.len() - successes().count();
         if left_out > 0 {
-            let left_out = trn!(
+            let note = trn!(
                 left_out,
                 "Left out: {left_out} refused or without an answer.",
                 "Left out: {left_out} refused or without an answer."
             );
-            sentence = sentences(&[sentence, left_out]);
+            sentence = sentences(&[sentence, note]);
         }
         Chart {
             id: "waits",
@@ -283,68 +232,57 @@ impl Look<'_> {
         }
     }
 
-    fn answers(&self) -> Chart {
-        let total = self.tally.ended_before(self.happened).len();
-        let kinds: [(&str, Tone, IsOne); 3] = [
-            (
+    fn outcomes_chart(&self) -> Chart {
+        let ended = self.data.operations_before(self.happened);
+        let count = |test: fn(&EndedOp) -> bool| ended.iter().filter(|op| test(op)).count();
+        let row = |name: &str, tone: Tone, test: fn(&EndedOp) -> bool| {
+            let all = self.data.operations.iter().filter(|op| test(op));
+            self.count_row(name, count(test), tone, all.map(|op| op.at_us))
+        };
+        let is_refused =
+            |op: &EndedOp| matches!(op.outcome, Outcome::Refused | Outcome::PositionLost);
+        let is_unknown = |op: &EndedOp| op.outcome == Outcome::Unknown;
+        let rows = vec![
+            row(
                 tr!(context: "operations", "answered"),
                 Tone::Ok,
-                Ended::is_answered,
+                EndedOp::succeeded,
             ),
-            (tr!(context: "operations", "refused"), Tone::Warn, |op| {
-                matches!(op.outcome, Outcome::Refused | Outcome::PositionLost)
-            }),
-            (tr!(context: "operations", "unknown"), Tone::Bad, |op| {
-                op.outcome == Outcome::Unknown
-            }),
+            row(
+                tr!(context: "operations", "refused"),
+                Tone::Warn,
+                is_refused,
+            ),
+            row(tr!(context: "operations", "unknown"), Tone::Bad, is_unknown),
         ];
-        let mut numbers = Vec::new();
-        let rows = kinds.map(|(name, tone, is)| {
-            let before = self.tally.ended_before(self.happened);
-            let number = before.iter().filter(|op| is(op)).count();
-            numbers.push(number);
-            let at = self.tally.ended.iter().filter(|op| is(op));
-            ChartRow {
-                name: name.to_owned(),
-                value: number.to_string(),
-                tone: if number > 0 { tone } else { Tone::Muted },
-                shapes: Plot::new(self.axis).marks_of(at.map(|op| op.at_us), tone, &[]),
-            }
-        });
-        let sentence = match total {
+        let sentence = match ended.len() {
             0 => tr!("No operation is over yet.").to_owned(),
-            _ => sentences(&[
+            total => sentences(&[
                 &trn!(
                     total,
                     "{some} of {total} operation got an answer.",
                     "{some} of {total} operations got an answer.",
-                    some = numbers[0]
+                    some = count(EndedOp::succeeded)
                 ),
                 tr!("“Unknown” means no answer in time. The operation may still have happened."),
             ]),
         };
-        let title = tr!("How each operation ended");
-        self.over_time("answers", title, sentence, rows.into())
+        self.time_chart("answers", tr!("How each operation ended"), sentence, rows)
     }
 
-    fn reads(&self) -> Chart {
-        let before = self.tally.reads_before(self.happened);
-        let rows = [
-            (tr!(context: "reads", "fresh"), Tone::Ok, false),
-            (tr!(context: "reads", "stale"), Tone::Bad, true),
-        ]
-        .map(|(name, tone, stale)| {
-            let number = before.iter().filter(|read| read.stale == stale).count();
-            let at = self.tally.reads.iter().filter(|read| read.stale == stale);
-            ChartRow {
-                name: name.to_owned(),
-                value: number.to_string(),
-                tone: if number > 0 { tone } else { Tone::Muted },
-                shapes: Plot::new(self.axis).marks_of(at.map(|read| read.at_us), tone, &[]),
-            }
-        });
-        let stale = before.iter().filter(|read| read.stale).count();
-        let sentence = match before.len() {
+    fn reads_chart(&self) -> Chart {
+        let reads = self.data.reads_before(self.happened);
+        let count = |stale: bool| reads.iter().filter(|read| read.stale == stale).count();
+        let row = |name: &str, tone: Tone, stale: bool| {
+            let all = self.data.reads.iter().filter(|read| read.stale == stale);
+            self.count_row(name, count(stale), tone, all.map(|read| read.at_us))
+        };
+        let rows = vec![
+            row(tr!(context: "reads", "fresh"), Tone::Ok, false),
+            row(tr!(context: "reads", "stale"), Tone::Bad, true),
+        ];
+        let stale = count(true);
+        let sentence = match reads.len() {
             0 => tr!("Nothing has been read yet.").to_owned(),
             all => trn!(
                 all,
@@ -352,32 +290,29 @@ impl Look<'_> {
                 "{stale} of {all} values that were read missed a write that was acknowledged before."
             ),
         };
-        self.over_time("reads", tr!("What reads returned"), sentence, rows.into())
+        self.time_chart("reads", tr!("What reads returned"), sentence, rows)
     }
 
-    fn load(&self) -> Chart {
-        let reached = self.tally.reached.iter().map(|reached| {
-            let happened = reached.partition_point(|one| one.seq.index() < self.happened);
-            let clients = reached[..happened].iter().filter(|one| one.from_client);
-            (happened, clients.count())
-        });
-        let loads: Vec<(usize, usize)> = reached.collect();
+    fn load_chart(&self) -> Chart {
+        // For each node: all messages that it has received, and those from clients.
+        let loads = Vec::from_iter(self.data.received.iter().map(|received| {
+            let all = received.partition_point(|message| message.seq.index() < self.happened);
+            let from_clients = received[..all].iter().filter(|message| message.from_client);
+            (all, from_clients.count())
+        }));
         let most = loads.iter().map(|(all, _)| *all).max().unwrap_or(0);
-        let rows = loads
-            .iter()
-            .enumerate()
-            .map(|(node, (all, clients))| ChartRow {
-                name: self.node(node),
+        let (mut rows, mut busiest) = (Vec::new(), Vec::new());
+        for (node, &(all, clients)) in loads.iter().enumerate() {
+            rows.push(ChartRow {
+                name: self.node_name(node),
                 value: format!("{all} · {clients}"),
                 tone: Tone::Ink,
-                shapes: draw::bars(*all, *clients, most),
+                shapes: draw::bars(all, clients, most),
             });
-        let busiest: Vec<String> = loads
-            .iter()
-            .enumerate()
-            .filter(|(_, (all, _))| *all == most)
-            .map(|(node, _)| self.node(node))
-            .collect();
+            if all == most {
+                busiest.push(self.node_name(node));
+            }
+        }
         let sentence = match most {
             0 => tr!("No message has reached a node yet.").to_owned(),
             most => sentences(&[
@@ -394,26 +329,71 @@ impl Look<'_> {
             id: "load",
             title: tr!("Load: messages in · from clients"),
             sentence,
-            rows: rows.collect(),
+            rows,
             cursor: None,
             ends: ["0".to_owned(), most.to_string()],
         }
     }
-}
 
-/// "31 · 140 ms", "0.9 ms · 1.2 s".
-fn both(p50: u64, p99: u64) -> String {
-    let first = in_ms(p99).and(in_ms(p50)).unwrap_or_else(|| duration(p50));
-    format!("{first} · {}", duration(p99))
-}
-
-impl ChartRow {
-    fn empty(name: &str) -> ChartRow {
-        ChartRow {
-            name: name.to_owned(),
-            value: "–".to_owned(),
-            tone: Tone::Muted,
-            shapes: Vec::new(),
+    /// Returns a chart whose axis is the time of the run.
+    fn time_chart(
+        &self,
+        id: &'static str,
+        title: &'static str,
+        sentence: String,
+        rows: Vec<ChartRow>,
+    ) -> Chart {
+        Chart {
+            id,
+            title,
+            sentence,
+            rows,
+            cursor: Some(self.now_us.min(self.length_us) as f64 / self.length_us as f64),
+            ends: ["0 s".to_owned(), duration(self.length_us)],
         }
     }
+
+    /// Returns a row with the `count` of some events up to the cursor, and a plot of the times of all of them.
+    fn count_row(
+        &self,
+        name: &str,
+        count: usize,
+        tone: Tone,
+        times_us: impl Iterator<Item = u64>,
+    ) -> ChartRow {
+        ChartRow {
+            name: name.to_owned(),
+            value: count.to_string(),
+            tone: if count > 0 { tone } else { Tone::Muted },
+            shapes: Plot::new(self.length_us).histogram(times_us, tone, &[]),
+        }
+    }
+
+    fn node_name(&self, node: usize) -> String {
+        let names = &self.run.scenario().names.nodes;
+        text::language::name(names.get(node).map_or("", String::as_str)).to_owned()
+    }
+
+    /// Whether a replica has a copy of any key. Without a leader, some may have none, and so can't lag.
+    fn stores_data(&self, node: usize) -> bool {
+        let scenario = self.run.scenario();
+        let keys = (0..scenario.names.keys.len() as u8).map(KeyId);
+        let mut replicas = keys.flat_map(|key| scenario.structure.copies_of(key));
+        scenario.structure.kind != ProtocolKind::Leaderless
+            || replicas.any(|NodeId(id)| usize::from(id) == node)
+    }
+}
+
+/// Returns a replica's highest lag within the first `happened` records, and up to `until_us`.
+fn peak_lag_us(steps: &Steps<Lag>, happened: usize, until_us: u64) -> Option<u64> {
+    let steps = steps.before(happened);
+    let ends_us = steps.iter().skip(1).map(|next| next.at_us);
+    let steps = steps.iter().zip(ends_us.chain([until_us]));
+    steps.map(|(step, end_us)| step.value.age_us(end_us)).max()
+}
+
+/// Formats two latencies, with one unit if both are in milliseconds: "31 · 140 ms", "0.9 ms · 1.2 s".
+fn percentiles_text(p50: u64, p99: u64) -> String {
+    let first = in_ms(p99).and(in_ms(p50)).unwrap_or_else(|| duration(p50));
+    format!("{first} · {}", duration(p99))
 }

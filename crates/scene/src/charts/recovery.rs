@@ -1,26 +1,26 @@
-//! What failures cost: how long nobody could write, and how far back the lost writes go.
+//! What failures cost in a run: the recovery time (RTO), in which nobody could write, and the recovery point (RPO), which is how far
+//! back the lost writes go.
 
 use narration::quantity::{duration, timestamp};
 use replication::measure::Loss;
 use replication::measure::outage::Outage;
-use replication::promise::Promise;
 use replication::run::Run;
 use text::language::sentences;
 use text::{tr, trn};
 
-use super::tally::ChartData;
-use super::trilemma::Measure;
+use super::data::ChartData;
+use super::trilemma::{Measure, lost_writes, share};
 use crate::shapes::tone::Tone;
 
-/// Both measures at the cursor. The tally must be up to date.
-pub fn recovery(run: &dyn Run, tally: &ChartData) -> [Measure; 2] {
-    [without_service(run, tally), lost(run, tally)]
+/// Returns the recovery time and the recovery point at the run's cursor. `data` must be up to date.
+pub fn recovery(run: &dyn Run, data: &ChartData) -> [Measure; 2] {
+    [recovery_time(run, data), recovery_point(run, data)]
 }
 
-fn without_service(run: &dyn Run, tally: &ChartData) -> Measure {
+fn recovery_time(run: &dyn Run, data: &ChartData) -> Measure {
     let now = run.now();
     let (title, so_far) = (tr!("Without service"), duration(now.0));
-    let Some(longest) = tally.outages.longest(now) else {
+    let Some(longest) = data.outages.longest(now) else {
         return Measure {
             title,
             value: tr!(context: "without service", "never").to_owned(),
@@ -32,31 +32,35 @@ fn without_service(run: &dyn Run, tally: &ChartData) -> Measure {
             .to_owned(),
         };
     };
-    let (longest_us, all_us) = (longest.us_until(now), tally.outages.total_us(now));
-    let outages = tally.outages.before(now);
-    let goes_on = |outage: &Outage| outage.until.is_none_or(|until| until > now);
+    let (longest_us, total_us) = (longest.us_until(now), data.outages.total_us(now));
+    let outages = data.outages.before(now);
+    let is_ongoing = |outage: &Outage| outage.until.is_none_or(|until| until > now);
     let structure = &run.scenario().structure;
     // Other keys may be on other replicas, and still be writable. Other regions may still write.
-    let has_some_keys = structure.partitions > 1 || structure.copies < structure.nodes;
+    let affects_some_keys = structure.partitions > 1 || structure.copies < structure.nodes;
     let mut regions = structure.region_by_client.iter();
-    let has_regions = regions
+    let affects_a_region = regions
         .next()
         .is_some_and(|first| regions.any(|other| other != first));
-    let (from, time, all) = (
-        timestamp(longest.since.0),
-        duration(longest_us),
-        duration(all_us),
-    );
-    let when = match (goes_on(&longest), has_some_keys, has_regions) {
-        (true, true, _) => tr!("Since {from}, some keys can't be written."),
-        (true, _, true) => tr!("Since {from}, a region can’t write."),
-        (true, ..) => tr!("Since {from}, no write is possible."),
-        (false, true, _) => tr!("From {from} on, some keys could not be written for {time}."),
-        (false, _, true) => tr!("From {from} on, a region could not write for {time}."),
-        (false, ..) => tr!("From {from} on, no write was possible for {time}."),
+    let from = timestamp(longest.since.0);
+    let (time, all) = (duration(longest_us), duration(total_us));
+    let when = if is_ongoing(&longest) {
+        if affects_some_keys {
+            tr!("Since {from}, some keys can't be written.")
+        } else if affects_a_region {
+            tr!("Since {from}, a region can’t write.")
+        } else {
+            tr!("Since {from}, no write is possible.")
+        }
+    } else if affects_some_keys {
+        tr!("From {from} on, some keys could not be written for {time}.")
+    } else if affects_a_region {
+        tr!("From {from} on, a region could not write for {time}.")
+    } else {
+        tr!("From {from} on, no write was possible for {time}.")
     };
     let number = outages.len();
-    let among = match number {
+    let count_sentence = match number {
         0 | 1 => String::new(),
         _ => trn!(
             number,
@@ -64,9 +68,9 @@ fn without_service(run: &dyn Run, tally: &ChartData) -> Measure {
             "That is the longest of {number} outages, {all} together."
         ),
     };
-    let how = sentences(&[
+    let explanation = sentences(&[
         &when,
-        &among,
+        &count_sentence,
         tr!(
             "It counts whether anybody wanted to write or not. People call this the recovery time (RTO)."
         ),
@@ -78,24 +82,20 @@ fn without_service(run: &dyn Run, tally: &ChartData) -> Measure {
             1 => time,
             _ => tr!("{time}, {all} in all"),
         },
-        share: Some(share(all_us, now.0)),
-        tone: if outages.last().is_some_and(goes_on) {
+        share: Some(share(total_us, now.0)),
+        tone: if outages.last().is_some_and(is_ongoing) {
             Tone::Bad
         } else {
             Tone::Warn
         },
-        how,
+        how: explanation,
     }
 }
 
-fn lost(run: &dyn Run, tally: &ChartData) -> Measure {
-    let (records, moment) = (run.records(), run.now());
-    let happened = run.happened().min(tally.known());
-    let lost = run.violations().iter();
-    let lost = lost
-        .filter(|violation| violation.promise == Promise::NoAckedWriteLost)
-        .filter(|violation| violation.at.index() < happened);
-    let loss = Loss::of(records, &tally.crashes, lost);
+fn recovery_point(run: &dyn Run, data: &ChartData) -> Measure {
+    let (records, now) = (run.records(), run.now());
+    let happened = run.happened().min(data.known());
+    let loss = Loss::of(records, &data.crashes, lost_writes(run, happened));
     let title = tr!("Time span of lost writes");
     if loss.writes == 0 {
         return Measure {
@@ -106,44 +106,40 @@ fn lost(run: &dyn Run, tally: &ChartData) -> Measure {
             how: tr!("No write that a client heard “done” for is lost so far.").to_owned(),
         };
     }
-    let back_us = loss.goes_back_us();
+    let span_us = loss.goes_back_us();
     let writes = trn!(
         loss.writes,
         "{number} write",
         "{number} writes",
         number = loss.writes
     );
-    let back = if loss.is_from_a_crash() {
+    let span_sentence = if loss.is_from_a_crash() {
         tr!(
             "The oldest lost write was acknowledged {time} before the crash.",
-            time = duration(back_us)
+            time = duration(span_us)
         )
     } else {
         tr!(
             "The lost writes were acknowledged within {time} of each other.",
-            time = duration(back_us)
+            time = duration(span_us)
         )
     };
     Measure {
         title,
-        value: match back_us {
+        value: match span_us {
             0 => writes.clone(),
             us => duration(us),
         },
-        share: Some(share(back_us, moment.0)),
+        share: Some(share(span_us, now.0)),
         tone: Tone::Bad,
         how: sentences(&[
             &tr!("Lost although a client heard “done”: {writes}."),
-            &back,
+            &span_sentence,
             tr!("People call this the recovery point (RPO)."),
             &tr!(
                 "The whole bar is the time so far: {so_far}.",
-                so_far = duration(moment.0)
+                so_far = duration(now.0)
             ),
         ]),
     }
-}
-
-fn share(us: u64, of_us: u64) -> f64 {
-    (us as f64 / of_us.max(1) as f64).min(1.0)
 }

@@ -22,17 +22,17 @@ fn at_moments(names: &[&str], mut look: impl FnMut(&str, &dyn Run, &SceneIndex, 
         let scenario = Arc::new(Scenario::from_bytes(&bytes).expect("valid"));
         let (seed, end_us) = (scenario.seed, scenario.limits.time.0);
         let mut run = run::open(scenario, seed);
-        let (mut index, mut tally) = (SceneIndex::new(), ChartData::default());
+        let (mut index, mut data) = (SceneIndex::new(), ChartData::default());
         // Step by step, as the page plays a run.
         for step in 0..=40 {
             run.seek(SimTime(end_us / 40 * step));
             index.update(run.as_ref());
-            tally.update(run.as_ref());
-            look(name, run.as_ref(), &index, &tally);
+            data.update(run.as_ref());
+            look(name, run.as_ref(), &index, &data);
         }
         for step in (0..40).step_by(7) {
             run.seek(SimTime(end_us / 40 * step + 1));
-            look(name, run.as_ref(), &index, &tally);
+            look(name, run.as_ref(), &index, &data);
         }
     }
 }
@@ -91,8 +91,8 @@ fn operations(records: &[Record]) -> Vec<Operation> {
 #[test]
 fn operations_reads_and_load_are_what_the_records_count() {
     let mut stale = 0;
-    at_moments(&all(), |name, run, _, tally| {
-        let charts = charts(run, tally);
+    at_moments(&all(), |name, run, _, data| {
+        let charts = charts(run, data);
         let records = &run.records()[..run.happened()];
         let ended = operations(records).into_iter().filter_map(|op| op.3);
         let outcomes: Vec<Outcome> = ended.map(|(_, outcome)| outcome).collect();
@@ -130,7 +130,7 @@ fn operations_reads_and_load_are_what_the_records_count() {
 
 #[test]
 fn percentiles_are_nearest_ranks_of_what_was_answered() {
-    at_moments(&all(), |name, run, index, tally| {
+    at_moments(&all(), |name, run, index, data| {
         let ops = operations(&run.records()[..run.happened()]);
         let mut took: Vec<u64> = ops
             .iter()
@@ -149,12 +149,12 @@ fn percentiles_are_nearest_ranks_of_what_was_answered() {
             took.iter().find(at_most)
         };
         let said = match (rank(50), rank(99)) {
-            (Some(p50), Some(p99)) => both(*p50, *p99),
+            (Some(p50), Some(p99)) => percentiles_text(*p50, *p99),
             _ => "–".to_owned(),
         };
-        let charts = charts(run, tally);
+        let charts = charts(run, data);
         assert_eq!(value(&charts, "waits", "writes"), said, "{name}");
-        let [_, fast, _] = trilemma(run, index, tally);
+        let [_, fast, _] = trilemma(run, index, data);
         assert_eq!(fast.share.is_some(), !took.is_empty(), "{name}");
         if !took.is_empty() {
             assert!(fast.value.ends_with(&format!(" of {}", took.len())));
@@ -165,16 +165,16 @@ fn percentiles_are_nearest_ranks_of_what_was_answered() {
 #[test]
 fn behind_one_leader_is_what_its_card_says() {
     let mut lagged = 0;
-    at_moments(&LED, |name, run, _, tally| {
+    at_moments(&LED, |name, run, _, data| {
         let mut index = SceneIndex::new();
         index.update(run);
         let moment = Moment::new(run, &index);
-        for (node, steps) in tally.lag.iter().enumerate() {
+        for (node, steps) in data.lag.iter().enumerate() {
             let card = moment
                 .replica_lag(&moment.nodes()[node])
                 .unwrap_or_default();
             let is = steps.at(run.happened()).unwrap_or_default();
-            let said = (is.entries, is.us_at(run.now().0));
+            let said = (is.entries, is.age_us(run.now().0));
             let at = format!("{name}: {} at {} us", moment.names.nodes[node], run.now().0);
             assert_eq!(said, (card.entries, card.us), "{at}");
             lagged += card.entries;
@@ -220,10 +220,10 @@ fn stored(records: &[Record], node: NodeId, key: KeyId) -> Vec<(Version, u32)> {
 
 #[test]
 fn behind_without_a_log_is_what_other_disks_have() {
-    at_moments(&OTHERS, |name, run, index, tally| {
+    at_moments(&OTHERS, |name, run, index, data| {
         let records = &run.records()[..run.happened()];
         let moment = Moment::new(run, index);
-        for (node, steps) in tally.lag.iter().enumerate() {
+        for (node, steps) in data.lag.iter().enumerate() {
             let mut lacking = 0;
             for key in (0..moment.structure.keys).map(KeyId) {
                 let copies = moment.replicas_of(key);
@@ -255,11 +255,11 @@ fn behind_without_a_log_is_what_other_disks_have() {
 #[test]
 fn a_dropped_tombstone_no_longer_hides_the_old_value() {
     let mut seen = [false; 3];
-    at_moments(&["deleted-and-back"], |_, run, _, tally| {
+    at_moments(&["deleted-and-back"], |_, run, _, data| {
         let records = run.records()[..run.happened()].iter();
         let dropped = records.filter(|record| matches!(record.kind, Kind::TombstoneGone { .. }));
         let behind = |node: usize| {
-            tally.lag[node]
+            data.lag[node]
                 .at(run.happened())
                 .unwrap_or_default()
                 .entries
@@ -267,7 +267,7 @@ fn a_dropped_tombstone_no_longer_hides_the_old_value() {
         let is = || {
             (
                 [0, 1, 2].map(behind),
-                tally.copies.at(run.happened()).unwrap().have,
+                data.copies.at(run.happened()).unwrap().holders,
             )
         };
         // C is down from before the deletion until 6 s, and has the old value.
@@ -292,26 +292,23 @@ fn a_dropped_tombstone_no_longer_hides_the_old_value() {
 
 #[test]
 fn copies_are_the_disks_of_the_newest_acknowledged_write() {
-    at_moments(&all(), |name, run, index, tally| {
+    at_moments(&all(), |name, run, index, data| {
         let moment = Moment::new(run, index);
         let Some(acked) = index.acks.newest_of_any_key(run.happened()) else {
-            assert_eq!(tally.copies.at(run.happened()), None, "{name}");
+            assert_eq!(data.copies.at(run.happened()), None, "{name}");
             return;
         };
-        let is = tally
-            .copies
-            .at(run.happened())
-            .expect("one is acknowledged");
+        let is = data.copies.at(run.happened()).expect("one is acknowledged");
         let at = format!("{name}: #{} at {} us", acked.write.0, run.now().0);
         assert_eq!(is.write, acked.write, "{at}");
-        assert_eq!(usize::from(is.have), moment.holders(acked).len(), "{at}");
+        assert_eq!(usize::from(is.holders), moment.holders(acked).len(), "{at}");
     });
 }
 
 #[test]
 fn at_risk_is_each_write_that_one_disk_alone_holds() {
     let mut risky = 0;
-    at_moments(&LED, |name, run, index, tally| {
+    at_moments(&LED, |name, run, index, data| {
         let moment = Moment::new(run, index);
         let mut one = Vec::new();
         for (_, action, _, ended) in operations(&run.records()[..run.happened()]) {
@@ -324,7 +321,7 @@ fn at_risk_is_each_write_that_one_disk_alone_holds() {
                 one.push(version);
             }
         }
-        let is = trilemma::at_risk(&moment, tally, run.happened());
+        let is = trilemma::count_at_risk(&moment, data, run.happened());
         assert_eq!(is, one.len(), "{name} at {} us", run.now().0);
         risky += is;
     });
@@ -334,7 +331,7 @@ fn at_risk_is_each_write_that_one_disk_alone_holds() {
 #[test]
 fn during_faults_counts_what_was_under_way_while_something_was_broken() {
     let mut counted = 0;
-    at_moments(&all(), |name, run, index, tally| {
+    at_moments(&all(), |name, run, index, data| {
         let records = &run.records()[..run.happened()];
         // For each moment at which nodes or links change, whether there is a fault then.
         let mut broken: Vec<(SimTime, bool)> = Vec::new();
@@ -374,7 +371,7 @@ fn during_faults_counts_what_was_under_way_while_something_was_broken() {
             0 => "–".to_owned(),
             all => format!("{} of {all}", answered.count()),
         };
-        let [_, _, available] = trilemma(run, index, tally);
+        let [_, _, available] = trilemma(run, index, data);
         assert_eq!(available.value, said, "{name} at {} us", run.now().0);
         counted += ended.len();
     });
@@ -383,18 +380,18 @@ fn during_faults_counts_what_was_under_way_while_something_was_broken() {
 
 #[test]
 fn a_tally_notices_another_run() {
-    let mut tally = ChartData::default();
-    at_moments(&["double-transfer"], |_, run, _, _| tally.update(run));
+    let mut data = ChartData::default();
+    at_moments(&["double-transfer"], |_, run, _, _| data.update(run));
     at_moments(&["two-titles"], |_, run, _, fresh| {
-        tally.update(run);
-        assert_eq!(charts(run, &tally), charts(run, fresh));
+        data.update(run);
+        assert_eq!(charts(run, &data), charts(run, fresh));
     });
 }
 
 #[test]
 fn no_picture_has_more_than_a_few_points() {
-    at_moments(&["measured-delays"], |_, run, _, tally| {
-        for row in charts(run, tally).iter().flat_map(|chart| &chart.rows) {
+    at_moments(&["measured-delays"], |_, run, _, data| {
+        for row in charts(run, data).iter().flat_map(|chart| &chart.rows) {
             for shape in &row.shapes {
                 if let ChartShape::Area { path, .. } | ChartShape::Marks { path, .. } = shape {
                     assert!(path.matches('V').count() <= 120, "{}", row.name);
@@ -406,15 +403,15 @@ fn no_picture_has_more_than_a_few_points() {
 
 #[test]
 fn two_lengths_of_one_unit_name_it_once() {
-    assert_eq!(both(31_000, 140_000), "31 · 140 ms");
-    assert_eq!(both(900, 1_200_000), "0.9 ms · 1.2 s");
-    assert_eq!(both(1_100_000, 1_200_000), "1.1 s · 1.2 s");
+    assert_eq!(percentiles_text(31_000, 140_000), "31 · 140 ms");
+    assert_eq!(percentiles_text(900, 1_200_000), "0.9 ms · 1.2 s");
+    assert_eq!(percentiles_text(1_100_000, 1_200_000), "1.1 s · 1.2 s");
 }
 
 #[test]
 fn who_holds_no_copy_is_not_called_in_sync() {
-    at_moments(&["dynamo-stale-read"], |name, run, _, tally| {
-        let lag = charts(run, tally).swap_remove(0);
+    at_moments(&["dynamo-stale-read"], |name, run, _, data| {
+        let lag = charts(run, data).swap_remove(0);
         let holds: Vec<bool> = lag.rows.iter().map(|row| row.value != "no copy").collect();
         assert_eq!(holds, [true, true, true, false, false], "{name}");
     });
@@ -423,9 +420,9 @@ fn who_holds_no_copy_is_not_called_in_sync() {
 #[test]
 fn time_without_service_and_what_was_lost_are_what_is_measured() {
     let (mut without, mut lost) = (0, 0);
-    at_moments(&all(), |name, run, _, tally| {
+    at_moments(&all(), |name, run, _, data| {
         let metrics = measure_run(run);
-        let [service, losses] = recovery(run, tally);
+        let [service, losses] = recovery(run, data);
         let at = format!("{name} at {} us", run.now().0);
         assert_eq!(service.value == "never", metrics.rto_ms == 0, "{at}");
         assert_eq!(
@@ -433,7 +430,7 @@ fn time_without_service_and_what_was_lost_are_what_is_measured() {
             metrics.acked_writes_lost == 0,
             "{at}"
         );
-        let longest = tally.outages.longest(run.now());
+        let longest = data.outages.longest(run.now());
         let longest_us = longest.map_or(0, |outage| outage.us_until(run.now()));
         assert_eq!(longest_us.div_ceil(1000), metrics.rto_ms, "{at}");
         without += metrics.rto_ms;
@@ -445,9 +442,9 @@ fn time_without_service_and_what_was_lost_are_what_is_measured() {
 #[test]
 fn the_leader_crash_says_how_long_nobody_could_write_and_how_far_back_the_loss_goes() {
     let mut last = None;
-    at_moments(&["leader-crash-async"], |_, run, _, tally| {
+    at_moments(&["leader-crash-async"], |_, run, _, data| {
         if run.now() == run.scenario().limits.time {
-            last = Some((recovery(run, tally), measure_run(run)));
+            last = Some((recovery(run, data), measure_run(run)));
         }
         assert_eq!(narration::ending::stopped_early(run), None);
     });

@@ -1,20 +1,20 @@
-//! What a run's configuration means for its writers: how durable, fast and available writes are, as measured.
+//! The three-way trade-off of a replication mode, as measured in one run: durability, write latency and availability.
 
 use narration::quantity::duration;
 use replication::measure::latency;
 use replication::primitives::ids::{KeyId, Version};
-use replication::promise::Promise;
+use replication::promise::{Promise, Violation};
 use replication::run::Run;
 use replication::trace::Outcome;
 use run_index::{Acked, Moment};
 use text::language::sentences;
 use text::{tr, trn};
 
-use super::tally::ChartData;
+use super::data::ChartData;
 use crate::index::SceneIndex;
 use crate::shapes::tone::Tone;
 
-/// One of the three measurements.
+/// A measurement, which the page shows as a value with a bar.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Measure {
     /// What is measured.
@@ -23,34 +23,30 @@ pub struct Measure {
     pub value: String,
     /// The value as a share of the whole bar, from 0 to 1; `None` if there is nothing to measure yet.
     pub share: Option<f64>,
-    /// Its colour.
+    /// The colour, which says whether the value is good or bad.
     pub tone: Tone,
-    /// How it is measured, and of how many.
+    /// How the value is measured, and over how many operations.
     pub how: String,
 }
 
-/// The three measurements at the cursor. The tally must be up to date.
-pub fn trilemma(run: &dyn Run, index: &SceneIndex, tally: &ChartData) -> [Measure; 3] {
+/// Returns the durability, the write latency and the availability at the run's cursor. `data` must be up to date.
+pub fn trilemma(run: &dyn Run, index: &SceneIndex, data: &ChartData) -> [Measure; 3] {
     let moment = Moment::new(run, index);
-    let happened = moment.happened.min(tally.known());
+    let happened = moment.happened.min(data.known());
     [
-        durable(&moment, tally, happened),
-        fast(run, tally, happened),
-        available(tally, happened),
+        durability(&moment, data, happened),
+        write_latency(run, data, happened),
+        availability(data, happened),
     ]
 }
 
-fn durable(moment: &Moment<'_>, tally: &ChartData, happened: usize) -> Measure {
-    let lost = moment.run.violations().iter();
-    let lost = lost
-        .filter(|violation| violation.promise == Promise::NoAckedWriteLost)
-        .filter(|violation| violation.at.index() < happened)
-        .count();
-    let acked = tally.ended_before(happened).iter();
+fn durability(moment: &Moment<'_>, data: &ChartData, happened: usize) -> Measure {
+    let lost = lost_writes(moment.run, happened).count();
+    let acked = data.operations_before(happened).iter();
     let acked = acked
         .filter(|op| matches!(op.outcome, Outcome::Written { .. }))
         .count();
-    let risky = at_risk(moment, tally, happened);
+    let risky = count_at_risk(moment, data, happened);
     let how = trn!(
         acked,
         "Of {acked} write that clients heard “done” for: {lost} lost, and {risky} on one disk alone now.",
@@ -75,32 +71,40 @@ fn durable(moment: &Moment<'_>, tally: &ChartData, happened: usize) -> Measure {
     }
 }
 
-/// How many acknowledged writes are on only one disk.
+/// Counts the acknowledged writes that are on only one disk.
 ///
 /// In a single log, an entry is on no more disks than those before it. So this goes back from the newest entry until
 /// it finds a safe one. Without a log, it counts the writes that no other acknowledged write has replaced.
-pub(super) fn at_risk(moment: &Moment<'_>, tally: &ChartData, happened: usize) -> usize {
+pub(super) fn count_at_risk(moment: &Moment<'_>, data: &ChartData, happened: usize) -> usize {
     if moment.structure.nodes < 2 {
         return 0;
     }
     if !moment.has_logs() {
-        let fronts = (0..moment.structure.keys).filter_map(|key| moment.ack_frontier(KeyId(key)));
-        let told = |acked: &&Acked| {
+        let frontiers =
+            (0..moment.structure.keys).filter_map(|key| moment.ack_frontier(KeyId(key)));
+        let client_got_ack = |acked: &&Acked| {
             let end = moment
                 .request_of(acked.write)
                 .and_then(|request| request.end_within(happened));
             end.is_some_and(|end| matches!(end.outcome, Outcome::Written { .. }))
         };
-        let one = |acked: &&Acked| moment.holders(acked).len() == 1;
-        return fronts
-            .flat_map(|front| front.acked.iter().filter(told).filter(one))
+        let is_on_one_disk = |acked: &&Acked| moment.holders(acked).len() == 1;
+        return frontiers
+            .flat_map(|frontier| {
+                frontier
+                    .acked
+                    .iter()
+                    .filter(client_got_ack)
+                    .filter(is_on_one_disk)
+            })
             .count();
     }
+    // For each partition, whether a write on several disks has been found.
     let mut safe: Vec<bool> = moment.partitions().map(|_| false).collect();
     let mut counted: Vec<Version> = Vec::new();
     let mut risky = 0;
-    for op in tally.ended_before(happened).iter().rev() {
-        let (Outcome::Written { version }, Some(key)) = (op.outcome, op.key) else {
+    for op in data.operations_before(happened).iter().rev() {
+        let (Outcome::Written { version }, Some(key)) = (op.outcome, op.written_key) else {
             continue;
         };
         let partition = usize::from(moment.structure.partition_of(key).0);
@@ -125,30 +129,49 @@ pub(super) fn at_risk(moment: &Moment<'_>, tally: &ChartData, happened: usize) -
     risky
 }
 
-fn fast(run: &dyn Run, tally: &ChartData, happened: usize) -> Measure {
-    let ended = tally.ended_before(happened);
-    let writes = || ended.iter().filter(|op| op.write);
-    let took: Vec<u64> = writes()
-        .filter(|op| op.is_answered())
-        .map(|op| op.took_us)
+fn write_latency(run: &dyn Run, data: &ChartData, happened: usize) -> Measure {
+    let ended = data.operations_before(happened);
+    let writes = || ended.iter().filter(|op| op.is_write());
+    let latencies_us: Vec<u64> = writes()
+        .filter(|op| op.succeeded())
+        .map(|op| op.latency_us)
         .collect();
-    let (done, all) = (took.len(), writes().count());
-    let wait_us = run.settings().client_timeout_us.max(1);
-    let p99 = latency(took).map(|latency| latency.p99);
+    let (done, all) = (latencies_us.len(), writes().count());
+    let timeout_us = run.settings().client_timeout_us.max(1);
+    let p99 = latency(latencies_us).map(|latency| latency.p99);
     Measure {
         title: tr!("Write p99"),
-        value: p99.map_or("–".to_owned(), |us| tr!(context: "a percentile of so many writes", "{time} of {done}", time = duration(us))),
-        share: p99.map(|us| (us as f64 / wait_us as f64).min(1.0)),
+        value: match p99.map(duration) {
+            Some(time) => tr!(context: "a percentile of so many writes", "{time} of {done}"),
+            None => "–".to_owned(),
+        },
+        share: p99.map(|us| share(us, timeout_us)),
         tone: p99.map_or(Tone::Muted, |_| Tone::Client),
-        how: sentences(&[trn!(done, "99th percentile of {done} acknowledged write.", "99th percentile of {done} acknowledged writes."), trn!(all - done, "{others} others are not counted.", "{others} others are not counted.", others = all - done), tr!("The whole bar is how long a client waits: {time}.", time = duration(wait_us))]),
+        how: sentences(&[
+            trn!(
+                done,
+                "99th percentile of {done} acknowledged write.",
+                "99th percentile of {done} acknowledged writes."
+            ),
+            trn!(
+                all - done,
+                "{others} others are not counted.",
+                "{others} others are not counted.",
+                others = all - done
+            ),
+            tr!(
+                "The whole bar is how long a client waits: {time}.",
+                time = duration(timeout_us)
+            ),
+        ]),
     }
 }
 
-fn available(tally: &ChartData, happened: usize) -> Measure {
-    let during = tally.ended_before(happened).iter();
-    let during: Vec<_> = during.filter(|op| op.during_fault).collect();
-    let answered = during.iter().filter(|op| op.is_answered()).count();
-    let all = during.len();
+fn availability(data: &ChartData, happened: usize) -> Measure {
+    let during_faults = data.operations_before(happened).iter();
+    let during_faults: Vec<_> = during_faults.filter(|op| op.during_fault).collect();
+    let answered = during_faults.iter().filter(|op| op.succeeded()).count();
+    let all = during_faults.len();
     let share = (all > 0).then(|| answered as f64 / all as f64);
     Measure {
         title: tr!("Answered during faults"),
@@ -179,4 +202,16 @@ fn available(tally: &ChartData, happened: usize) -> Measure {
             ]),
         },
     }
+}
+
+/// Returns the violations that lost an acknowledged write, within the first `happened` records of the trace.
+pub(super) fn lost_writes(run: &dyn Run, happened: usize) -> impl Iterator<Item = &Violation> {
+    run.violations().iter().filter(move |violation| {
+        violation.promise == Promise::NoAckedWriteLost && violation.at.index() < happened
+    })
+}
+
+/// Returns the length of a bar for a part of a duration, from 0 to 1.
+pub(super) fn share(us: u64, total_us: u64) -> f64 {
+    (us as f64 / total_us.max(1) as f64).min(1.0)
 }

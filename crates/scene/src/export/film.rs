@@ -1,171 +1,170 @@
-//! The beginning of a run as a recording: an SVG that moves by itself (SMIL), without any script.
+//! Records the beginning of a run as a self-playing SVG animation (SMIL), without any script.
 //!
-//! The page shows it until its code is loaded. It looks like the page itself: the same stage at the same size, with
-//! the same messages. It ends when the first promise is broken, because the page stops there too.
+//! The page shows it until its code is loaded. It looks like the page itself: the same stage (the picture of nodes and clients) at
+//! the same size, with the same messages. It ends at the first consistency violation, because the page stops there too.
 //!
-//! An element that is not visible is scaled to nothing. A change of `display` would do the same, but Firefox counts
-//! that as style, and the page's policy forbids it. Only elements that appear later have a `transform` attribute. So
-//! a style sheet can show the beginning as a still picture: see `web/styles/start.css`.
+//! A hidden element is scaled to nothing. A change of `display` would do the same, but Firefox counts that as style, and the page's
+//! policy forbids it. Only elements that appear later have a `transform` attribute. So a style sheet can show the beginning as a
+//! still picture: see `web/styles/start.css`.
 
 use std::fmt::Write;
+use std::ops::Range;
 use std::sync::Arc;
 
 use replication::primitives::time::SimTime;
 use replication::promise::Violation;
-use replication::run::{self, Run};
+use replication::run;
 use replication::scenario::Scenario;
 
+use super::svg::markup;
 use crate::index::SceneIndex;
 use crate::shapes::geometry::{Curve, Point, tenths};
-use crate::shapes::shape::Shape;
 use crate::stage::messages::{Flight, flights};
 use crate::stage::{Stage, stage};
 use crate::timeline::{self, Pacing};
 
-/// The recorded beginning of a run.
-#[derive(Clone, Debug, PartialEq)]
-pub struct Film {
-    /// The elements of an SVG of the given size, one on each line.
-    pub picture: String,
-    /// The length of the recording, in seconds.
-    pub length_s: f64,
-    /// The moment of the run at which it ends.
-    pub end: SimTime,
-}
-
 /// How many times slower than the page the recording plays. So it keeps moving for as long as the program needs to arrive
 /// on a slow line: see `docs/adr/0004-the-size-of-the-page.md`.
 pub const SLOWDOWN: f64 = 2.5;
-
-/// The attribute of an element that is not visible at the beginning.
+/// The attribute of an element that is hidden at the beginning.
 const HIDDEN: &str = " transform=\"scale(0)\"";
 /// Anything that would be visible for a shorter time is left out, in seconds.
-const SEEN_S: f64 = 0.05 * SLOWDOWN;
+const VISIBLE_S_MIN: f64 = 0.05 * SLOWDOWN;
 
-/// Records a scenario from `start` up to the next broken promise, for a stage of this width and height in pixels.
+/// The recorded beginning of a run.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Film {
+    /// The content of the `<svg>`, with one element on each line.
+    pub picture: String,
+    /// The length of the recording, in seconds.
+    pub length_s: f64,
+    /// The simulated time at which it ends.
+    pub end: SimTime,
+}
+
+/// Records a scenario from `start` up to the next violation, for a stage of this width and height in pixels.
 pub fn film(scenario: &Arc<Scenario>, (width, height): (f64, f64), start: SimTime) -> Film {
     let mut run = run::open(Arc::clone(scenario), scenario.seed);
-    let mut index = SceneIndex::new();
     run.seek(SimTime(u64::MAX));
     let pacing = Pacing::of(run.as_ref());
-    let end = (run.violations().iter())
-        .map(|violation| moment_of(run.as_ref(), violation))
-        .find(|at| *at > start)
-        .unwrap_or(SimTime(timeline::length_us(run.as_ref())));
-    let broken = run.violations().iter();
-    // If several promises are broken at once, the page lights the most telling one, which is the first in this
-    // order.
-    let focus = broken
-        .filter(|violation| moment_of(run.as_ref(), violation) == end)
+    let playback_s =
+        |us: u64| (pacing.screen_ms(SimTime(us)) - pacing.screen_ms(start)) * SLOWDOWN / 1000.0;
+
+    let time_of = |violation: &Violation| run.records()[violation.at.index()].at;
+    let next_violation = run.violations().iter().map(time_of).find(|at| *at > start);
+    let end = next_violation.unwrap_or(SimTime(timeline::length_us(run.as_ref())));
+    // Of several violations at once, the page highlights the most telling one: the first in the order of `Promise`.
+    let last_violation = (run.violations().iter())
+        .filter(|violation| time_of(violation) == end)
         .min_by_key(|violation| violation.promise)
         .cloned();
-    let seconds =
-        |us: u64| (pacing.screen_ms(SimTime(us)) - pacing.screen_ms(start)) * SLOWDOWN / 1000.0;
-    let records = run.records().iter();
-    let mut moments: Vec<SimTime> = records.map(|record| record.at).collect();
-    moments.retain(|at| start < *at && *at < end);
-    moments.insert(0, start);
-    moments.dedup();
-    moments.push(end);
-    let mut keyframes = Keyframes::default();
-    let mut chips: Vec<Flight> = Vec::new();
+
+    let mut times: Vec<SimTime> = run.records().iter().map(|record| record.at).collect();
+    times.retain(|at| start < *at && *at < end);
+    times.insert(0, start);
+    times.dedup();
+    times.push(end);
+
+    let (mut index, mut keyframes) = (SceneIndex::new(), Keyframes::default());
+    let mut messages: Vec<Flight> = Vec::new();
     let mut chip_radius = 0.0;
-    for (place, at) in moments.iter().enumerate() {
-        run.seek(*at);
+    for (i, &at) in times.iter().enumerate() {
+        run.seek(at);
         index.update(run.as_ref());
-        let lit = focus.as_ref().filter(|_| *at == end);
-        let stage = stage(run.as_ref(), &index, width, height, lit);
+        let highlighted = if at == end {
+            last_violation.as_ref()
+        } else {
+            None
+        };
+        let stage = stage(run.as_ref(), &index, width, height, highlighted);
         chip_radius = stage.chip_radius;
-        for flight in flights(run.as_ref(), &index, &stage, lit) {
-            match chips.iter_mut().find(|chip| chip.seq == flight.seq) {
-                Some(chip) => *chip = flight,
-                None => chips.push(flight),
+        for flight in flights(run.as_ref(), &index, &stage, highlighted) {
+            match messages.iter_mut().find(|known| known.seq == flight.seq) {
+                Some(known) => *known = flight,
+                None => messages.push(flight),
             }
         }
-        let next = moments.get(place + 1);
-        let stays_s = next.map_or(f64::INFINITY, |next| seconds(next.0) - seconds(at.0));
-        if place == 0 || stays_s >= SEEN_S {
-            keyframes.take(seconds(at.0), groups(&stage));
+        let next = times.get(i + 1);
+        let visible_s = next.map_or(f64::INFINITY, |next| playback_s(next.0) - playback_s(at.0));
+        if i == 0 || visible_s >= VISIBLE_S_MIN {
+            keyframes.add(playback_s(at.0), &stage);
         }
     }
-    let mut picture = keyframes.written();
-    picture.push_str("<g class=\"chip\">\n");
-    for chip in &chips {
-        picture += &moving(chip, chip_radius, (start.0, end.0), &pacing, &seconds);
+
+    let mut svg = keyframes.to_svg();
+    svg.push_str("<g class=\"chip\">\n");
+    for flight in &messages {
+        svg += &animate_message(flight, chip_radius, start.0..end.0, &pacing, &playback_s);
     }
-    picture.push_str("</g>\n");
+    svg.push_str("</g>\n");
     Film {
-        picture,
-        length_s: seconds(end.0),
+        picture: svg,
+        length_s: playback_s(end.0),
         end,
     }
 }
 
-fn moment_of(run: &dyn Run, violation: &Violation) -> SimTime {
-    run.records()[violation.at.index()].at
-}
-
-/// Everything that does not move, frame by frame.
+/// Everything that does not move: each element that the stage ever has, with the frames in which it is visible.
 #[derive(Default)]
 struct Keyframes {
     /// When each frame begins, in seconds.
-    frames: Vec<f64>,
-    /// The groups, from the bottom up.
-    groups: Vec<Element<Vec<Element<()>>>>,
+    start_s: Vec<f64>,
+    /// The stage's groups, in drawing order. Their children are shapes.
+    groups: Vec<Element>,
 }
 
-/// An element, and whether it is visible in each frame.
-struct Element<Inner> {
-    /// Its name and its attributes.
-    head: String,
-    /// Its text.
+/// An SVG element.
+#[derive(Default)]
+struct Element {
+    /// The start tag, without its brackets.
+    tag: String,
     text: String,
-    inner: Inner,
-    /// Whether it is visible, by frame.
-    there: Vec<bool>,
+    children: Vec<Element>,
+    /// Whether the element is visible, by frame.
+    visible: Vec<bool>,
 }
-
-/// A group in one frame: its head, and its elements with their texts.
-type Group = (String, Vec<(String, String)>);
 
 impl Keyframes {
-    fn take(&mut self, at_s: f64, groups: Vec<Group>) {
-        let frame = self.frames.len();
-        self.frames.push(at_s);
-        let mut place = 0;
-        for (head, elements) in groups {
-            place = put(&mut self.groups, place, frame, head, String::new());
-            let inner = &mut self.groups[place - 1].inner;
-            let mut within = 0;
-            for (head, text) in elements {
-                within = put(inner, within, frame, head, text);
+    /// Adds a frame that shows `stage`.
+    fn add(&mut self, start_s: f64, stage: &Stage) {
+        let frame = self.start_s.len();
+        self.start_s.push(start_s);
+        let mut next_group = 0;
+        for group in stage.groups() {
+            let tag = format!("g class=\"{}\"", group.class);
+            let element =
+                mark_visible(&mut self.groups, &mut next_group, frame, tag, String::new());
+            let mut next_child = 0;
+            for shape in group.shapes.iter() {
+                let (tag, text) = shape.head();
+                mark_visible(&mut element.children, &mut next_child, frame, tag, text);
             }
         }
         for group in &mut self.groups {
-            group.there.resize(frame + 1, false);
-            for element in &mut group.inner {
-                element.there.resize(frame + 1, false);
+            group.visible.resize(frame + 1, false);
+            for child in &mut group.children {
+                child.visible.resize(frame + 1, false);
             }
         }
     }
 
-    fn written(&self) -> String {
+    fn to_svg(&self) -> String {
         let mut out = String::new();
         for group in &self.groups {
-            let seen: Vec<Option<bool>> = group.there.iter().copied().map(Some).collect();
-            let (transform, sets) = self.shown(&seen);
-            let _ = writeln!(out, "<g{}{transform}>{sets}", group.head);
-            for element in &group.inner {
-                // While the group is not there, its elements don't matter.
-                let seen = element.there.iter().zip(&group.there);
-                let seen: Vec<Option<bool>> = seen.map(|(one, all)| all.then_some(*one)).collect();
-                let (transform, sets) = self.shown(&seen);
-                let name = element.head.split(' ').next().unwrap_or_default();
-                let (head, text) = (&element.head, &element.text);
-                let _ = if sets.is_empty() && text.is_empty() {
-                    writeln!(out, "<{head}{transform}/>")
+            let (transform, animations) =
+                self.animate_visibility(group.visible.iter().copied().map(Some));
+            let _ = writeln!(out, "<{}{transform}>{animations}", group.tag);
+            for child in &group.children {
+                // While the group is hidden, its children don't matter.
+                let frames = child.visible.iter().zip(&group.visible);
+                let visibility = frames.map(|(child, group)| group.then_some(*child));
+                let (transform, animations) = self.animate_visibility(visibility);
+                let Element { tag, text, .. } = child;
+                let name = tag.split(' ').next().unwrap_or_default();
+                let _ = if animations.is_empty() && text.is_empty() {
+                    writeln!(out, "<{tag}{transform}/>")
                 } else {
-                    writeln!(out, "<{head}{transform}>{sets}{text}</{name}>")
+                    writeln!(out, "<{tag}{transform}>{animations}{text}</{name}>")
                 };
             }
             out.push_str("</g>\n");
@@ -173,62 +172,64 @@ impl Keyframes {
         out
     }
 
-    /// The first `transform` of an element, and the changes to it. `seen` is `None` for a frame in which it does
-    /// not matter.
-    fn shown(&self, seen: &[Option<bool>]) -> (&'static str, String) {
+    /// Returns an element's initial `transform` attribute, and the animations that toggle it. `visibility` has an item for each
+    /// frame, which is `None` if it does not matter there.
+    fn animate_visibility(
+        &self,
+        visibility: impl Iterator<Item = Option<bool>>,
+    ) -> (&'static str, String) {
         let mut changes: Vec<(f64, bool)> = Vec::new();
-        for (at_s, seen) in self.frames.iter().zip(seen) {
-            if let Some(seen) = *seen
-                && changes.last().is_none_or(|(_, last)| *last != seen)
+        for (start_s, is_visible) in self.start_s.iter().zip(visibility) {
+            if let Some(is_visible) = is_visible
+                && changes
+                    .last()
+                    .is_none_or(|(_, was_visible)| *was_visible != is_visible)
             {
-                changes.push((*at_s, seen));
+                changes.push((*start_s, is_visible));
             }
         }
-        let first = changes.first().is_none_or(|(_, seen)| *seen);
-        if changes.len() < 2 {
-            return (if first { "" } else { HIDDEN }, String::new());
+        let starts_visible = changes.first().is_none_or(|(_, is_visible)| *is_visible);
+        let mut animations = String::new();
+        // Every second change leaves the initial state, and the one after it returns there.
+        for (i, (from_s, _)) in changes.iter().enumerate().skip(1).step_by(2) {
+            let until_s = changes.get(i + 1).map(|(until_s, _)| *until_s);
+            animations += &set_visibility(!starts_visible, *from_s, until_s);
         }
-        let mut sets = String::new();
-        for (place, (at_s, _)) in changes.iter().enumerate().skip(1).step_by(2) {
-            let until = changes.get(place + 1).map(|(until_s, _)| *until_s);
-            sets += &set(!first, *at_s, until);
-        }
-        let transform = if first { "" } else { HIDDEN };
-        (transform, sets)
+        (if starts_visible { "" } else { HIDDEN }, animations)
     }
 }
 
-/// Notes that an element is visible in a frame, and returns the place after it. A new element is inserted at `place`.
-fn put<Inner: Default>(
-    things: &mut Vec<Element<Inner>>,
-    place: usize,
+/// Marks the first element from index `next` on with this tag and text as visible in `frame`, returns it, and moves `next` past it.
+/// If there is none, a new one is inserted at `next`. So the elements keep their drawing order in all frames.
+fn mark_visible<'a>(
+    elements: &'a mut Vec<Element>,
+    next: &mut usize,
     frame: usize,
-    head: String,
+    tag: String,
     text: String,
-) -> usize {
-    let same = |thing: &Element<Inner>| thing.head == head && thing.text == text;
-    let found = things[place..].iter().position(same);
-    let place = match found {
-        Some(further) => place + further,
-        None => {
-            let thing = Element {
-                head,
+) -> &'a mut Element {
+    let is_same = |element: &Element| element.tag == tag && element.text == text;
+    match elements[*next..].iter().position(is_same) {
+        Some(offset) => *next += offset,
+        None => elements.insert(
+            *next,
+            Element {
+                tag,
                 text,
-                inner: Inner::default(),
-                there: Vec::new(),
-            };
-            things.insert(place, thing);
-            place
-        }
-    };
-    things[place].there.resize(frame, false);
-    things[place].there.push(true);
-    place + 1
+                ..Element::default()
+            },
+        ),
+    }
+    let element = &mut elements[*next];
+    *next += 1;
+    element.visible.resize(frame, false);
+    element.visible.push(true);
+    element
 }
 
-/// Shows something, or hides it, from one moment to another or for good.
-fn set(shown: bool, from_s: f64, until_s: Option<f64>) -> String {
-    let scale = if shown { 1 } else { 0 };
+/// Returns the animation that shows or hides its parent for a while, or for good.
+fn set_visibility(is_visible: bool, from_s: f64, until_s: Option<f64>) -> String {
+    let scale = if is_visible { 1 } else { 0 };
     let begin = hundredths(from_s);
     let duration = until_s.map_or(String::new(), |until_s| {
         // If one element ends when another begins, both times are rounded in the same way.
@@ -240,29 +241,38 @@ fn set(shown: bool, from_s: f64, until_s: Option<f64>) -> String {
     )
 }
 
-/// A message, from its sending to its end. If the recording ends first, the message stops there.
-fn moving(
+/// Returns a message that moves from its sending to its end. If the recording ends first, the message stops there.
+fn animate_message(
     flight: &Flight,
     radius: f64,
-    (start_us, end_us): (u64, u64),
+    recorded_us: Range<u64>,
     pacing: &Pacing,
-    seconds: &dyn Fn(u64) -> f64,
+    playback_s: &dyn Fn(u64) -> f64,
 ) -> String {
     let trip = &flight.trip;
-    let stays = trip.ends_us > end_us;
-    let (from_us, until_us) = (trip.sent_us.max(start_us), trip.ends_us.min(end_us));
-    let (from_s, until_s) = (seconds(from_us), seconds(until_us));
-    if until_s - from_s < if stays { 0.01 } else { SEEN_S } {
+    let outlasts_recording = trip.ends_us > recorded_us.end;
+    let from_us = trip.sent_us.max(recorded_us.start);
+    let until_us = trip.ends_us.min(recorded_us.end);
+    let (from_s, until_s) = (playback_s(from_us), playback_s(until_us));
+    if until_s - from_s
+        < if outlasts_recording {
+            0.01
+        } else {
+            VISIBLE_S_MIN
+        }
+    {
         return String::new();
     }
-    let (first, last) = (trip.share(from_us as f64), trip.share(until_us as f64));
-    let Curve { from, bend, to } = flight.curve.between(first, last);
+    let (from_share, until_share) = (trip.share(from_us as f64), trip.share(until_us as f64));
+    let Curve { from, bend, to } = flight.curve.between(from_share, until_share);
     // The message is faster or slower from each change of the pace on.
-    let changes = pacing.changes_after(SimTime(from_us));
+    let pace_changes = pacing.changes_after(SimTime(from_us));
     let (mut times, mut points) = (String::new(), String::new());
-    for at in changes.take_while(|at| at.0 < until_us && first < last) {
-        times += &(hundredths((seconds(at.0) - from_s) / (until_s - from_s)) + ";");
-        points += &(hundredths((trip.share(at.0 as f64) - first) / (last - first)) + ";");
+    for at in pace_changes.take_while(|at| at.0 < until_us && from_share < until_share) {
+        times += &(hundredths((playback_s(at.0) - from_s) / (until_s - from_s)) + ";");
+        points +=
+            &(hundredths((trip.share(at.0 as f64) - from_share) / (until_share - from_share))
+                + ";");
     }
     let keys = if times.is_empty() {
         String::new()
@@ -270,8 +280,12 @@ fn moving(
         format!(" calcMode=\"linear\" keyTimes=\"0;{times}1\" keyPoints=\"0;{points}1\"")
     };
     let [from, bend, to] = [from, bend, to].map(point);
-    let shown = set(true, from_s, (!stays).then_some(until_s));
-    let freeze = if stays { " fill=\"freeze\"" } else { "" };
+    let shown = set_visibility(true, from_s, (!outlasts_recording).then_some(until_s));
+    let freeze = if outlasts_recording {
+        " fill=\"freeze\""
+    } else {
+        ""
+    };
     let class = flight.class();
     let mut out = format!(
         "<g class=\"{class}\"{HIDDEN}>{shown}<animateMotion path=\"M{from}Q{bend} {to}\" begin=\"{}\" dur=\"{}\"{keys}{freeze}/>",
@@ -279,32 +293,18 @@ fn moving(
         hundredths(until_s - from_s),
     );
     for shape in flight.shapes(radius) {
-        let (head, text) = shape.head();
-        let _ = if text.is_empty() {
-            write!(out, "<{head}/>")
-        } else {
-            write!(out, "<{head}>{text}</text>")
-        };
+        out += &markup(&shape);
     }
     out.push_str("</g>\n");
     out
-}
-
-/// Everything on the stage that does not move, from the bottom up.
-fn groups(stage: &Stage) -> Vec<Group> {
-    let heads = |shapes: &[Shape]| shapes.iter().map(Shape::head).collect();
-    let groups = stage.groups().into_iter();
-    groups
-        .map(|group| (format!(" class=\"{}\"", group.class), heads(&group.shapes)))
-        .collect()
 }
 
 fn point(at: Point) -> String {
     format!("{} {}", tenths(at.x), tenths(at.y))
 }
 
-/// Seconds or a share, rounded to a hundredth.
-fn hundredths(seconds: f64) -> String {
-    let all = format!("{seconds:.2}");
-    all.trim_end_matches('0').trim_end_matches('.').to_owned()
+/// Formats seconds or a share, rounded to a hundredth.
+fn hundredths(number: f64) -> String {
+    let text = format!("{number:.2}");
+    text.trim_end_matches('0').trim_end_matches('.').to_owned()
 }

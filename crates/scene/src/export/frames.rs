@@ -1,7 +1,8 @@
-//! Whole pictures of a run, all of one size: a ground, the title, the stage or the diagram, and the caption.
+//! Complete pictures of a run for export, all of one size: a background, the title, a drawing, and the caption.
 //!
-//! The command and the page both save these. The children of a frame are its layers, and those that change least come
-//! first. So a painter can keep the lower ones from one frame to the next.
+//! The drawing is the stage (nodes and clients), a space-time diagram, or live traffic. The CLI and the page both save these
+//! frames. The children of a frame's `<svg>` are its layers, and those that change least come first. So a rasteriser can keep the
+//! lower ones from one frame to the next.
 
 use std::fmt::Write;
 
@@ -15,7 +16,7 @@ use text::{escape, tr};
 
 use super::shots::Shot;
 use super::still::Still;
-use super::svg::Drawing;
+use super::svg::SvgWriter;
 use super::wrap::wrap;
 use crate::diagram::{Diagram, DiagramView, space_time};
 use crate::shapes::geometry::{Point, Rect};
@@ -26,32 +27,33 @@ use crate::stage::messages::{flights, marks};
 use crate::stage::without_verdicts;
 use crate::traffic::{Traffic, View};
 
-/// The usual width of a picture, in pixels.
-const WIDTH: u32 = 800;
-/// The usual height of the stage.
+pub use super::still::SLIDE;
+
+/// The default width of a picture, in pixels.
+const DEFAULT_WIDTH: u32 = 800;
+/// The default height of the stage.
 const STAGE_HEIGHT: u32 = 440;
-/// The usual height of the diagram: for its margins, and for each lane.
-const DIAGRAM_HEIGHT: (u32, u32) = (30, 64);
-/// The size of a slide. A larger picture is laid out for this size and then enlarged, so its type grows.
-pub const SLIDE: (u32, u32) = (960, 540);
-/// How many of its author's last lines a diagram has.
-const SAID_MAX: usize = 3;
-/// The least height of the stage or the diagram.
-pub(crate) const DRAWN_HEIGHT_MIN: u32 = 180;
-/// If the words leave less than that, the whole picture shrinks by this factor until they don't.
+/// The default height of a diagram is that of its margins, and that of each lane.
+const DIAGRAM_MARGINS_HEIGHT: u32 = 30;
+const DIAGRAM_LANE_HEIGHT: u32 = 64;
+/// The most lines of the author's narration under a diagram. The last ones are kept.
+const NARRATION_LINES_MAX: usize = 3;
+/// The least height of the drawing.
+const DRAWING_HEIGHT_MIN: u32 = 180;
+/// While the text leaves the drawing less than that, the whole picture shrinks by this factor.
 const ZOOM_STEP: f64 = 0.97;
-/// It shrinks no further than this, and gets higher instead.
+/// Below this zoom, the picture gets taller instead.
 const ZOOM_MIN: f64 = 0.1;
-/// The room around the words.
+/// The space around the text.
 const MARGIN: u32 = 16;
 
-/// The face, the size and the colour of a kind of words.
-type Style = (Face, u32, Tone);
-const TITLE: Style = (Face::Title, 13, Tone::Muted);
-const HEADLINE: Style = (Face::Title, 16, Tone::Ink);
-const TEXT: Style = (Face::Plain, 14, Tone::Ink);
+/// The font, the font size and the colour of a text.
+type TextStyle = (Face, u32, Tone);
+const TITLE: TextStyle = (Face::Title, 13, Tone::Muted);
+const HEADLINE: TextStyle = (Face::Title, 16, Tone::Ink);
+const TEXT: TextStyle = (Face::Plain, 14, Tone::Ink);
 
-/// What pictures show.
+/// The drawing in a picture.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Subject {
     /// The stage.
@@ -61,45 +63,47 @@ pub enum Subject {
     Diagram(DiagramView),
 }
 
-/// How pictures look.
+/// The options for exported pictures.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct PictureStyle {
-    /// What they show.
+    /// The drawing.
     pub subject: Subject,
-    /// Their width and height in pixels. Without it, they are as high as their words need.
+    /// The width and height in pixels. With `None`, a picture is as tall as its text needs.
     pub size: Option<(u32, u32)>,
-    /// Whether they have the title and the caption.
+    /// Whether to include the title and the caption.
     pub has_words: bool,
-    /// Whether nothing may show what went wrong. Then there are no words, because those say it.
+    /// Whether to hide what went wrong, as for an exam. Then there is no title or caption either.
     pub hides_verdicts: bool,
-    /// The promise that a picture of live traffic explains. Without it, that is the first of the three.
+    /// The guarantee that a picture of live traffic explains. The default is the first of [`READ_PROMISES`].
     pub promise: Option<Promise>,
 }
 
-/// What stands around the picture of a run that is no story.
+/// The texts around the drawing, for a run that has no hand-written story to supply them.
 pub trait Surround {
-    /// Its settings at the cursor. They take the place of the title, and stay in a picture without words.
+    /// Returns the run's settings at the cursor. They replace the title, and appear even in a picture without other text.
     fn settings(&self, still: &Still) -> String;
 
-    /// What is said at the cursor.
+    /// Returns the caption at the cursor.
     fn caption(&self, still: &Still) -> Caption;
 
-    /// Adds what stands between the stage and the caption, from the top of an area on. Returns its height.
+    /// Adds the shapes between the drawing and the caption, from the top of `area` down. Returns their height.
     fn footer(&self, still: &Still, area: Rect, shapes: &mut Vec<Shape>) -> u32;
 }
 
 /// Draws the pictures of one run.
 pub struct Frames {
     still: Still,
-    surround: Option<Box<dyn Surround>>,
-    /// The height of its highest footer.
+    annotations: Option<Box<dyn Surround>>,
+    /// The height of the tallest footer.
     footer_height: u32,
-    look: PictureStyle,
-    /// By how much a picture is enlarged or shrunk. All lengths here are those before that.
+    style: PictureStyle,
+    /// The factor by which a picture is enlarged or shrunk. All lengths here are before zooming.
     zoom: f64,
     width: u32,
-    /// The heights of the title, of the stage or the diagram, and of the footer with the longest caption.
-    rows: [u32; 3],
+    title_height: u32,
+    drawing_height: u32,
+    /// The height of the footer and the longest caption together.
+    bottom_height: u32,
     /// The diagram, which is the same in all pictures.
     diagram: Option<Diagram>,
     /// Draws live traffic, which has no stage.
@@ -109,170 +113,154 @@ pub struct Frames {
 }
 
 impl Frames {
-    /// Finds the size that all these shots fit into.
-    pub fn new(still: Still, shots: &[Shot], look: PictureStyle) -> Frames {
-        Frames::surrounded(still, shots, look, None)
+    /// Chooses a size that fits the pictures of all `shots`.
+    pub fn new(still: Still, shots: &[Shot], style: PictureStyle) -> Frames {
+        Frames::surrounded(still, shots, style, None)
     }
 
-    /// The same, with a surround in place of the story's words.
+    /// Like [`new`](Self::new), but `annotations` replace the story's title and caption.
     pub fn surrounded(
         still: Still,
         shots: &[Shot],
-        mut look: PictureStyle,
-        surround: Option<Box<dyn Surround>>,
+        mut style: PictureStyle,
+        annotations: Option<Box<dyn Surround>>,
     ) -> Frames {
-        look.has_words &= !look.hides_verdicts;
-        let zoom = look.size.map_or(1.0, |(width, height)| {
-            let by = |length: u32, usual: u32| f64::from(length) / f64::from(usual);
-            by(width, SLIDE.0).min(by(height, SLIDE.1)).max(1.0)
+        style.has_words &= !style.hides_verdicts;
+        let zoom = style.size.map_or(1.0, |(width, height)| {
+            let ratio = |length: u32, on_slide: u32| f64::from(length) / f64::from(on_slide);
+            ratio(width, SLIDE.0).min(ratio(height, SLIDE.1)).max(1.0)
         });
         let mut frames = Frames {
             still,
-            surround,
+            annotations,
             footer_height: 0,
-            look,
+            style,
             zoom,
             diagram: None,
             traffic: Traffic::default(),
             is_series: shots.len() > 1,
-            width: WIDTH,
-            rows: [0; 3],
+            width: DEFAULT_WIDTH,
+            title_height: 0,
+            drawing_height: 0,
+            bottom_height: 0,
         };
-        let (above, below) = frames.fit_words(shots);
-        let diagram = |height: u32| {
-            let Subject::Diagram(view) = look.subject else {
-                return None;
-            };
-            let view = DiagramView {
-                hides_verdicts: look.hides_verdicts,
-                ..view
-            };
-            let size = (frames.width.into(), height.into());
-            Some(space_time(
-                frames.still.run(),
-                &frames.still.index,
-                size,
-                view,
-                None,
-            ))
+        frames.fit_text(shots);
+        let text_height = frames.title_height + frames.bottom_height;
+        let drawing_height = if let Some((_, height)) = style.size {
+            frames.unzoomed(height).saturating_sub(text_height)
+        } else if let Some(diagram) = frames.build_diagram(STAGE_HEIGHT) {
+            DIAGRAM_MARGINS_HEIGHT + DIAGRAM_LANE_HEIGHT * diagram.lanes.len() as u32
+        } else {
+            STAGE_HEIGHT
         };
-        let drawn = match look.size {
-            Some((_, height)) => frames.unzoomed(height).saturating_sub(above + below),
-            None => diagram(STAGE_HEIGHT).map_or(STAGE_HEIGHT, |diagram| {
-                DIAGRAM_HEIGHT.0 + DIAGRAM_HEIGHT.1 * diagram.lanes.len() as u32
-            }),
-        };
-        let drawn = drawn.max(DRAWN_HEIGHT_MIN);
-        (frames.diagram, frames.rows) = (diagram(drawn), [above, drawn, below]);
+        frames.drawing_height = drawing_height.max(DRAWING_HEIGHT_MIN);
+        frames.diagram = frames.build_diagram(frames.drawing_height);
         frames
+    }
+
+    /// Lays out the diagram at this height, if it is the subject.
+    fn build_diagram(&self, height: u32) -> Option<Diagram> {
+        let Subject::Diagram(mut view) = self.style.subject else {
+            return None;
+        };
+        view.hides_verdicts = self.style.hides_verdicts;
+        let (run, size) = (self.still.run(), (self.width.into(), height.into()));
+        Some(space_time(run, &self.still.index, size, view, None))
     }
 
     fn unzoomed(&self, length: u32) -> u32 {
         (f64::from(length) / self.zoom) as u32
     }
 
-    /// Sets the zoom and the width at which the words leave room for the drawing. Returns the heights of what is above and
-    /// below that.
-    fn fit_words(&mut self, shots: &[Shot]) -> (u32, u32) {
+    /// Lowers the zoom until the text of every shot leaves room for the drawing. Sets the width, and the heights around the drawing.
+    fn fit_text(&mut self, shots: &[Shot]) {
         let (mut captions, mut titles) = (Vec::new(), vec![self.title()]);
-        for shot in shots {
-            if self.look.has_words || self.surround.is_some() {
+        if self.style.has_words || self.annotations.is_some() {
+            for shot in shots {
                 self.still.seek(shot.at);
-                captions.extend(self.look.has_words.then(|| self.caption()));
+                captions.extend(self.style.has_words.then(|| self.caption()));
                 titles.push(self.title());
-                self.footer_height = self.footer_height.max(self.footer(&mut Vec::new()));
+                self.footer_height = self.footer_height.max(self.write_footer(&mut Vec::new()));
             }
         }
         titles.dedup();
+        let size = self.style.size;
         loop {
-            self.width = self
-                .look
-                .size
-                .map_or(WIDTH, |(width, _)| self.unzoomed(width));
-            let heights = captions
-                .iter()
-                .map(|caption| self.write_caption(caption, 0, &mut Vec::new()));
-            let below = self.footer_height + heights.max().map_or(0, |height| height + MARGIN);
-            let heights = titles
-                .iter()
-                .map(|title| self.write_title(title, &mut Vec::new()));
-            let above = heights.max().unwrap_or(0);
-            if above + below == 0 {
-                return (0, 0);
-            }
-            let fits = |(_, height)| above + DRAWN_HEIGHT_MIN + below <= self.unzoomed(height);
-            if self.look.size.is_none_or(fits) || self.zoom < ZOOM_MIN {
-                return (above, below);
+            self.width = size.map_or(DEFAULT_WIDTH, |(width, _)| self.unzoomed(width));
+            let caption_height = |caption| self.write_caption(caption, 0, &mut Vec::new()) + MARGIN;
+            let below = self.footer_height + captions.iter().map(caption_height).max().unwrap_or(0);
+            let title_height = |title: &String| self.write_title(title, &mut Vec::new());
+            let above = titles.iter().map(title_height).max().unwrap_or(0);
+            (self.title_height, self.bottom_height) = (above, below);
+            let fits = |(_, height)| above + DRAWING_HEIGHT_MIN + below <= self.unzoomed(height);
+            if above + below == 0 || size.is_none_or(fits) || self.zoom < ZOOM_MIN {
+                return;
             }
             self.zoom *= ZOOM_STEP;
         }
     }
 
-    /// The run, at the moment of the last picture.
+    /// Returns the run, at the moment of the last picture.
     pub fn still(&self) -> &Still {
         &self.still
     }
 
-    /// The width and the height of each picture.
+    /// Returns the width and the height of each picture.
     pub fn size(&self) -> (u32, u32) {
-        let needed = (f64::from(self.rows.iter().sum::<u32>()) * self.zoom) as u32;
-        let (width, height) = self.look.size.unwrap_or((self.width, 0));
+        let content_height = self.title_height + self.drawing_height + self.bottom_height;
+        let needed = (f64::from(content_height) * self.zoom) as u32;
+        let (width, height) = self.style.size.unwrap_or((self.width, 0));
         (width, height.max(needed))
     }
 
-    /// The picture of a moment, as SVG with classes.
+    /// Returns the picture of a moment, as SVG with CSS classes.
     pub fn svg(&mut self, at: SimTime) -> String {
         self.still.seek(at);
         let (width, height) = self.size();
-        let mut out = Drawing {
+        let mut out = SvgWriter {
             text: format!(
                 "<svg xmlns=\"http://www.w3.org/2000/svg\" class=\"scene\" width=\"{width}\" height=\"{height}\">\n<g{}>\n",
                 self.transform(0)
             ),
         };
-        // The zoom is rounded down in the SVG, so the ground of a shrunk picture needs some to spare.
+        // The zoom is rounded down in the SVG, so the background of a shrunk picture needs some to spare.
         let cover = if self.zoom < 1.0 {
             1.02 / self.zoom
         } else {
             1.0
         };
         let (w, h) = (f64::from(width) * cover, f64::from(height) * cover);
-        let whole = Rect {
-            x: 0.0,
-            y: 0.0,
-            w,
-            h,
-        };
-        let mut ground = vec![Shape::new("picture-ground", Form::Rect(whole, 0.0))];
-        self.write_title(&self.title(), &mut ground);
-        if self.look.has_words {
-            let top = self.rows[0] + self.rows[1] + self.footer_height;
-            self.write_caption(&self.caption(), top, &mut ground);
+        let whole = Rect::new(0.0, 0.0, w, h);
+        let mut background = vec![Shape::new("picture-ground", Form::Rect(whole, 0.0))];
+        self.write_title(&self.title(), &mut background);
+        if self.style.has_words {
+            let top = self.title_height + self.drawing_height + self.footer_height;
+            self.write_caption(&self.caption(), top, &mut background);
         }
-        out.shapes(&ground);
+        out.shapes(&background);
         self.next_layer(&mut out);
         match &self.diagram {
-            Some(diagram) => self.diagram(diagram, &mut out),
-            None if self.is_traffic() => self.traffic(&mut out),
-            None => self.stage(&mut out),
+            Some(diagram) => self.draw_diagram(diagram, &mut out),
+            None if self.is_traffic() => self.draw_traffic(&mut out),
+            None => self.draw_stage(&mut out),
         }
         let mut footer = Vec::new();
-        self.footer(&mut footer);
+        self.write_footer(&mut footer);
         out.shapes(&footer);
         out.text += "</g>\n";
-        if !self.look.hides_verdicts {
-            let title = text::escape::line(language::title(&self.still.run().scenario().title));
+        if !self.style.hides_verdicts {
+            let title = escape::line(language::title(&self.still.run().scenario().title));
             let _ = writeln!(out.text, "<title>{}</title>", escape::markup(&title));
         }
         out.finish()
     }
 
-    fn next_layer(&self, out: &mut Drawing) {
-        let transform = self.transform(self.rows[0]);
+    fn next_layer(&self, out: &mut SvgWriter) {
+        let transform = self.transform(self.title_height);
         let _ = writeln!(out.text, "</g>\n<g{transform}>");
     }
 
-    /// The attribute that enlarges a layer and moves it down.
+    /// Returns the attribute that zooms a layer and moves it down.
     fn transform(&self, down: u32) -> String {
         let (whole, rest) = (self.zoom as u32, (self.zoom.fract() * 1000.0) as u32);
         format!(" transform=\"scale({whole}.{rest:03}) translate(0 {down})\"")
@@ -282,12 +270,12 @@ impl Frames {
         DisplayOptions::of(self.still.run().scenario()).subject == run_index::Subject::Traffic
     }
 
-    fn traffic(&mut self, out: &mut Drawing) {
+    fn draw_traffic(&mut self, out: &mut SvgWriter) {
         let view = View {
-            size: (self.width.into(), self.rows[1].into()),
-            promise: self.look.promise.unwrap_or(READ_PROMISES[0]),
+            size: (self.width.into(), self.drawing_height.into()),
+            promise: self.style.promise.unwrap_or(READ_PROMISES[0]),
             selected: None,
-            hides_verdicts: self.look.hides_verdicts,
+            hides_verdicts: self.style.hides_verdicts,
         };
         let run = self.still.run();
         out.traffic(
@@ -296,108 +284,108 @@ impl Frames {
         );
     }
 
-    fn stage(&self, out: &mut Drawing) {
+    fn draw_stage(&self, out: &mut SvgWriter) {
         let (run, index) = (self.still.run(), &self.still.index);
-        let size = (self.width.into(), self.rows[1].into());
-        let (stage, lit) = if self.look.hides_verdicts {
-            (
-                without_verdicts(run, index, size, self.still.violation()),
-                None,
-            )
+        let size = (self.width.into(), self.drawing_height.into());
+        let violation = self.still.violation();
+        let (stage, highlighted) = if self.style.hides_verdicts {
+            (without_verdicts(run, index, size, violation), None)
         } else {
-            (self.still.stage(size.0, size.1), self.still.violation())
+            (self.still.stage(size.0, size.1), violation)
         };
         out.stage(&stage);
         self.next_layer(out);
-        let flights = flights(run, index, &stage, lit);
+        let flights = flights(run, index, &stage, highlighted);
         out.messages(&stage, &flights, &marks(run, index, &stage), run.now().0);
     }
 
     /// A single picture has all of the diagram. In a series, what has not happened yet is covered.
-    fn diagram(&self, diagram: &Diagram, out: &mut Drawing) {
+    fn draw_diagram(&self, diagram: &Diagram, out: &mut SvgWriter) {
         out.shapes(&diagram.shapes());
         self.next_layer(out);
         let now_us = self.still.run().now().0;
         if !self.is_series || now_us >= diagram.axis.window().to_us {
             return out.group("lane-words", "", &diagram.words(u64::MAX));
         }
-        let rest = Rect::new(diagram.x(now_us) + 3.0, 0.0, diagram.width, diagram.height);
-        out.shapes(&[Shape::new("picture-ground", Form::Rect(rest, 0.0))]);
+        let future = Rect::new(diagram.x(now_us) + 3.0, 0.0, diagram.width, diagram.height);
+        out.shapes(&[Shape::new("picture-ground", Form::Rect(future, 0.0))]);
         out.group("lane-words", "", &diagram.words(now_us));
     }
 
     /// The title at the cursor.
     fn title(&self) -> String {
-        match &self.surround {
-            Some(surround) => surround.settings(&self.still),
+        match &self.annotations {
+            Some(annotations) => annotations.settings(&self.still),
             None => language::title(&self.still.run().scenario().title).to_owned(),
         }
     }
 
-    /// Adds a title, if the picture has one, and returns how far down it goes.
+    /// Adds a title, if the picture has one, and returns its bottom edge.
     fn write_title(&self, title: &str, shapes: &mut Vec<Shape>) -> u32 {
-        match self.surround {
-            None if !self.look.has_words => return 0,
+        match self.annotations {
+            None if !self.style.has_words => return 0,
             None if self.still.run().scenario().title == UNTITLED => return MARGIN / 2,
             _ => {}
         }
-        self.write(title, TITLE, MARGIN / 2, shapes) + MARGIN / 4
+        self.write_text(title, TITLE, MARGIN / 2, shapes) + MARGIN / 4
     }
 
-    /// Adds the footer to the layer of the drawing, and returns its height. It would give an exam's answer away.
-    fn footer(&self, shapes: &mut Vec<Shape>) -> u32 {
-        let whole = Rect::new(0.0, self.rows[1].into(), self.width.into(), 0.0);
+    /// Adds the footer to the layer of the drawing, and returns its height. An exam has none, because it would give the answer away.
+    fn write_footer(&self, shapes: &mut Vec<Shape>) -> u32 {
+        let whole = Rect::new(0.0, self.drawing_height.into(), self.width.into(), 0.0);
         let area = whole.inset(MARGIN.into(), 0.0);
-        let shown = self.surround.as_ref().filter(|_| !self.look.hides_verdicts);
-        shown.map_or(0, |surround| surround.footer(&self.still, area, shapes))
+        match &self.annotations {
+            Some(annotations) if !self.style.hides_verdicts => {
+                annotations.footer(&self.still, area, shapes)
+            }
+            _ => 0,
+        }
     }
 
     fn caption(&self) -> Caption {
-        match (&self.surround, self.look.subject) {
-            (Some(surround), _) => surround.caption(&self.still),
-            (_, Subject::Diagram(view)) if !self.is_series => self.about(view),
+        match (&self.annotations, self.style.subject) {
+            (Some(annotations), _) => annotations.caption(&self.still),
+            (_, Subject::Diagram(view)) if !self.is_series => self.diagram_caption(view),
             _ => self.still.caption(),
         }
     }
 
-    /// Adds a caption below a height, and returns how far down it goes.
-    fn write_caption(&self, said: &Caption, top: u32, shapes: &mut Vec<Shape>) -> u32 {
-        let top = self.write(&said.headline, HEADLINE, top + MARGIN / 2, shapes);
-        self.write(&said.text, TEXT, top, shapes)
+    /// Adds a caption below `top`, and returns its bottom edge.
+    fn write_caption(&self, caption: &Caption, top: u32, shapes: &mut Vec<Shape>) -> u32 {
+        let top = self.write_text(&caption.headline, HEADLINE, top + MARGIN / 2, shapes);
+        self.write_text(&caption.text, TEXT, top, shapes)
     }
 
-    /// The words under a whole diagram: what the author says at its steps, or else about its violation or at its end.
-    /// Only if the author says nothing, the violation speaks for itself.
-    fn about(&self, view: DiagramView) -> Caption {
+    /// Returns the caption of a whole diagram: the narration of its steps, or else that of its violation, or else its last line.
+    /// Without any narration, it is the violation's title.
+    fn diagram_caption(&self, view: DiagramView) -> Caption {
         let (run, index) = (self.still.run(), &self.still.index);
-        let violation = view.violation.and_then(|it| run.violations().get(it));
-        let steps = timed_step_lines(run, index).into_iter();
-        let is_whole = view.is_whole(run, index);
-        let steps = steps.filter(|(at, _)| is_whole || view.window.holds(at.0));
-        let last = run
-            .scenario()
-            .narration
-            .iter()
-            .filter(|it| is_whole && it.on == NarrationEvent::End);
-        let said: Vec<&str> = steps
-            .map(|(_, say)| say)
-            .chain(last.map(|it| story_text(&it.say)))
-            .collect();
-        let narrated = || {
-            let mut lines = timed_lines(run, index).into_iter();
-            let line = match violation.map(|it| run.records()[it.at.index()].at) {
-                Some(broken) => lines.rfind(|(at, _)| *at == broken),
-                None => lines
+        let violation = view.violation.and_then(|i| run.violations().get(i));
+        let shows_whole_run = view.is_whole(run, index);
+        let mut lines: Vec<&str> = Vec::new();
+        for (at, line) in timed_step_lines(run, index) {
+            if shows_whole_run || view.window.holds(at.0) {
+                lines.push(line);
+            }
+        }
+        if shows_whole_run {
+            let narration = run.scenario().narration.iter();
+            let endings = narration.filter(|line| line.on == NarrationEvent::End);
+            lines.extend(endings.map(|line| story_text(&line.say)));
+        }
+        let headline = if lines.is_empty() {
+            let mut all_lines = timed_lines(run, index).into_iter();
+            let line = match violation.map(|violation| self.still.time_of(violation)) {
+                Some(violated_at) => all_lines.rfind(|(at, _)| *at == violated_at),
+                None => all_lines
                     .filter(|(at, _)| view.window.holds(at.0))
                     .max_by_key(|(at, _)| *at),
             };
-            let title = violation.map(|it| tr!("{title}.", title = it.title));
-            line.map(|(_, say)| say.to_owned()).or(title)
-        };
-        let headline = if said.is_empty() {
-            narrated().unwrap_or_default()
+            let title = violation.map(|violation| tr!("{title}.", title = violation.title));
+            let line = line.map(|(_, line)| line.to_owned());
+            line.or(title).unwrap_or_default()
         } else {
-            sentences(&said[said.len().saturating_sub(SAID_MAX)..])
+            sentences(&lines[lines.len().saturating_sub(NARRATION_LINES_MAX)..])
         };
         Caption {
             headline,
@@ -405,19 +393,20 @@ impl Frames {
         }
     }
 
-    fn write(
+    /// Adds wrapped text below `y`, and returns its bottom edge.
+    fn write_text(
         &self,
-        words: &str,
-        (face, size, tone): Style,
-        mut down: u32,
+        text: &str,
+        (face, size, tone): TextStyle,
+        mut y: u32,
         shapes: &mut Vec<Shape>,
     ) -> u32 {
-        let room = self.width.saturating_sub(2 * MARGIN);
-        for line in wrap(&text::escape::lines(words), face, size.into(), room.into()) {
-            down += size * 7 / 5;
-            let at = Point::new(MARGIN.into(), (down - size / 3).into());
+        let width_max = self.width.saturating_sub(2 * MARGIN);
+        for line in wrap(&escape::lines(text), face, size.into(), width_max.into()) {
+            y += size * 7 / 5;
+            let at = Point::new(MARGIN.into(), (y - size / 3).into());
             shapes.push(Label::new(at, line, face, size.into()).toned(tone).shape());
         }
-        down
+        y
     }
 }

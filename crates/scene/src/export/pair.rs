@@ -12,22 +12,23 @@ use crate::shapes::shape::Shape;
 /// The width of each run, in pixels.
 const WIDTH: u32 = 560;
 /// The height without captions, and with them.
-const HEIGHTS: [u32; 2] = [440, 520];
+const HEIGHT: u32 = 440;
+const HEIGHT_WITH_CAPTIONS: u32 = 520;
 
 /// One of the two runs.
 pub struct Side {
-    /// Its name.
+    /// The name above the run's picture.
     pub name: String,
     /// The run.
     pub still: Still,
-    /// Its shots, in its own time. Both sides have the same number.
+    /// The moments to draw, by this run's own clock. Both sides have the same number.
     pub shots: Vec<Shot>,
 }
 
-/// A run's name, in the place of the title.
-struct Named(String);
+/// Shows a run's name instead of the title.
+struct NameAsTitle(String);
 
-impl Surround for Named {
+impl Surround for NameAsTitle {
     fn settings(&self, _: &Still) -> String {
         self.0.clone()
     }
@@ -41,14 +42,19 @@ impl Surround for Named {
     }
 }
 
-/// A picture for each pair of shots, as SVG with classes.
+/// Returns a picture for each pair of shots, as SVG with CSS classes.
 pub fn side_by_side(sides: [Side; 2], style: PictureStyle) -> Vec<String> {
+    let side_height = if style.has_words {
+        HEIGHT_WITH_CAPTIONS
+    } else {
+        HEIGHT
+    };
     let style = PictureStyle {
-        size: Some((WIDTH, HEIGHTS[usize::from(style.has_words)])),
+        size: Some((WIDTH, side_height)),
         ..style
     };
     let [(mut left, left_shots), (mut right, right_shots)] = sides.map(|side| {
-        let name = Box::new(Named(side.name));
+        let name = Box::new(NameAsTitle(side.name));
         let frames = Frames::surrounded(side.still, &side.shots, style, Some(name));
         (frames, side.shots)
     });

@@ -1,4 +1,6 @@
-//! Which moments of a run become pictures, and for how long each is shown.
+//! Chooses which moments of a run become pictures, and how long an animation shows each.
+//!
+//! An animation follows the page's playback ([`Pacing`]), and pauses at each *step*: a key moment of the story, such as a new caption.
 
 use narration::{beats, caption, reading_ms};
 use replication::primitives::time::SimTime;
@@ -10,36 +12,37 @@ use crate::timeline::Pacing;
 
 /// How many steps a series of pictures has at most.
 pub const STEPS_MAX: usize = 99;
-/// How many frames a moving picture has at most, besides its steps.
+/// How many frames an animation has at most, besides its steps.
 const FRAMES_MAX: f64 = 300.0;
-/// For how long the page may play the span of a moving picture, in milliseconds.
+/// The longest part of a run that an animation covers, in milliseconds of playback on the page.
 const SPAN_MS_MAX: f64 = 90_000.0;
-/// The shortest and the longest time from one frame to the next, in milliseconds. If that would take too many frames, the
-/// picture moves faster than the page.
-const FRAME_MS: (f64, f64) = (80.0, 140.0);
-/// The shortest and the longest rest at a step, in milliseconds.
-const REST_MS: (f64, f64) = (1_000.0, 6_000.0);
-/// The shortest rest before a moving picture starts again.
-const LAST_MS: u32 = 3_000;
+/// The limits of the time from one frame to the next. If that would take too many frames, the animation is faster than the page.
+const FRAME_MS_MIN: f64 = 80.0;
+const FRAME_MS_MAX: f64 = 140.0;
+/// The limits of the pause at a step.
+const PAUSE_MS_MIN: f64 = 1_000.0;
+const PAUSE_MS_MAX: f64 = 6_000.0;
+/// The shortest pause before an animation starts again.
+const LAST_PAUSE_MS_MIN: u32 = 3_000;
 
 /// A moment that becomes a picture.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Shot {
-    /// The moment.
+    /// The simulated time.
     pub at: SimTime,
-    /// For how long a moving picture shows it, in milliseconds.
+    /// How long an animation shows the picture, in milliseconds.
     pub ms: u32,
-    /// Whether the story rests here. Other shots only show motion.
+    /// Whether the animation pauses here. Other shots only show motion.
     pub is_step: bool,
 }
 
-/// The longest span that a moving picture can show between two moments. `from` is the start of the run unless it is given,
-/// and `to` is the cursor. If all that is too long, the span keeps the end that is given, or else it leads up to `key`.
+/// Returns the longest span that an animation can show between two times. By default, `from` is the start of the run and `to`
+/// is the cursor. If that is too long, the span keeps the end that is given, or else it leads up to `key_moment`.
 pub fn longest_span(
     still: &Still,
     from: Option<SimTime>,
     to: Option<SimTime>,
-    key: SimTime,
+    key_moment: SimTime,
 ) -> Window {
     let pacing = Pacing::of(still.run());
     let shifted = |at, ms: f64| pacing.moment((pacing.screen_ms(at) + ms).max(0.0));
@@ -47,72 +50,72 @@ pub fn longest_span(
     let from = from.unwrap_or_else(|| {
         let lead_ms = if to.is_some() { 1.0 } else { 0.8 } * SPAN_MS_MAX;
         let earliest = shifted(last, -SPAN_MS_MAX);
-        shifted(to.unwrap_or(key), -lead_ms).min(earliest)
+        shifted(to.unwrap_or(key_moment), -lead_ms).min(earliest)
     });
     // A millisecond more, so that rounding takes nothing away from the end.
     Window::new(from.0, last.min(shifted(from, SPAN_MS_MAX + 1.0)).0)
 }
 
-/// The told steps in a span, with its two ends.
+/// Returns the times of the steps in a span, and its two ends.
 pub fn steps(still: &Still, span: Window) -> Vec<SimTime> {
-    let mut all = beats(still.run(), &still.index);
-    all.retain(|at| span.from_us < at.0 && at.0 < span.to_us);
-    all.insert(0, SimTime(span.from_us));
-    all.push(SimTime(span.to_us));
-    all
+    let mut times = beats(still.run(), &still.index);
+    times.retain(|at| span.from_us < at.0 && at.0 < span.to_us);
+    times.insert(0, SimTime(span.from_us));
+    times.push(SimTime(span.to_us));
+    times
 }
 
-/// A rest at a moment. With words, it is long enough to read them.
-pub fn rest(still: &mut Still, at: SimTime, has_words: bool) -> Shot {
-    let mut ms = 0.0;
-    if has_words {
+/// Returns a shot that pauses at a moment. If it `has_text`, the pause is long enough to read the caption.
+pub fn rest(still: &mut Still, at: SimTime, has_text: bool) -> Shot {
+    let mut duration_ms = 0.0;
+    if has_text {
         still.seek(at);
-        let said = caption(still.run(), &still.index, still.violation());
-        for text in [said.headline, said.text] {
-            ms += reading_ms(&text);
+        let caption = caption(still.run(), &still.index, still.violation());
+        for text in [caption.headline, caption.text] {
+            duration_ms += reading_ms(&text);
         }
     }
     Shot {
         at,
-        ms: ms.clamp(REST_MS.0, REST_MS.1) as u32,
+        ms: duration_ms.clamp(PAUSE_MS_MIN, PAUSE_MS_MAX) as u32,
         is_step: true,
     }
 }
 
-/// The shots of a moving picture. It has the pace of the page, and rests at each told step. Live traffic never rests.
-pub fn motion(still: &mut Still, span: Window, has_words: bool) -> Vec<Shot> {
+/// Returns the shots of an animation. It has the pace of the page, and pauses at each step. Live traffic never pauses.
+pub fn motion(still: &mut Still, span: Window, has_text: bool) -> Vec<Shot> {
     let pacing = Pacing::of(still.run());
     let screen_ms = |us| pacing.screen_ms(SimTime(us));
-    let apart_ms = ((screen_ms(span.to_us) - screen_ms(span.from_us)) / FRAMES_MAX).max(FRAME_MS.0);
+    let (start_ms, end_ms) = (screen_ms(span.from_us), screen_ms(span.to_us));
+    let interval_ms = ((end_ms - start_ms) / FRAMES_MAX).max(FRAME_MS_MIN);
     // A GIF counts in hundredths of a second.
-    let ms = (apart_ms.min(FRAME_MS.1) / 10.0).round() as u32 * 10;
+    let duration_ms = (interval_ms.min(FRAME_MS_MAX) / 10.0).round() as u32 * 10;
+    let frame_at = |at_ms| Shot {
+        at: pacing.moment(at_ms),
+        ms: duration_ms,
+        is_step: false,
+    };
     if DisplayOptions::of(still.run().scenario()).steady_clock {
-        let times_ms = (0..).map(|frame| screen_ms(span.from_us) + f64::from(frame) * apart_ms);
-        let shot = |at_ms| Shot {
-            at: pacing.moment(at_ms),
-            ms,
-            is_step: false,
-        };
-        let within = times_ms.take_while(|at_ms| *at_ms <= screen_ms(span.to_us));
-        return within.map(shot).collect();
+        let times_ms = (0..).map(|frame| start_ms + f64::from(frame) * interval_ms);
+        let within = times_ms.take_while(|at_ms| *at_ms <= end_ms);
+        return within.map(frame_at).collect();
     }
-    let mut rests = steps(still, span);
-    if rests.len() > STEPS_MAX {
-        rests.drain(STEPS_MAX - 1..rests.len() - 1);
+    let mut pauses = steps(still, span);
+    if pauses.len() > STEPS_MAX {
+        pauses.drain(STEPS_MAX - 1..pauses.len() - 1);
     }
     let mut shots = Vec::new();
-    let mut next_ms = f64::MAX;
-    for step in rests {
-        while next_ms < screen_ms(step.0) - 0.5 * apart_ms {
-            let (at, is_step) = (pacing.moment(next_ms), false);
-            shots.push(Shot { at, ms, is_step });
-            next_ms += apart_ms;
+    let mut next_frame_ms = f64::MAX;
+    for step in pauses {
+        while next_frame_ms < screen_ms(step.0) - 0.5 * interval_ms {
+            shots.push(frame_at(next_frame_ms));
+            next_frame_ms += interval_ms;
         }
-        shots.push(rest(still, step, has_words));
-        next_ms = screen_ms(step.0) + apart_ms;
+        shots.push(rest(still, step, has_text));
+        next_frame_ms = screen_ms(step.0) + interval_ms;
     }
     if let Some(last) = shots.last_mut() {
-        last.ms = last.ms.max(LAST_MS);
+        last.ms = last.ms.max(LAST_PAUSE_MS_MIN);
     }
     shots
 }

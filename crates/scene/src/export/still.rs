@@ -1,4 +1,6 @@
-//! A run that stands at a moment, to have its picture taken.
+//! [`Still`]: a run that is paused at one moment, so that pictures of it can be exported.
+//!
+//! A *story* is a hand-written scenario with a narration. Most *feature* a promise (a consistency guarantee) that they break.
 
 use std::sync::Arc;
 
@@ -13,33 +15,38 @@ use run_index::{
     Moment, featured_promises, featured_violation, first_relevant_violations, first_violation_index,
 };
 
-use super::frames::SLIDE;
 use super::svg::svg;
 use crate::diagram::{DiagramView, Window};
 use crate::index::SceneIndex;
 use crate::stage::messages::{Flight, flights, marks};
 use crate::stage::{Stage, stage};
 
-/// A run that has stopped at one moment.
+/// The size of a slide. A larger picture is laid out for this size and then enlarged, so its fonts grow.
+pub const SLIDE: (u32, u32) = (960, 540);
+/// [`Still::again`] simulates in steps of this length, until the run ends or has this many records.
+const COPY_STEP_US: u64 = 1_000_000;
+const COPY_RECORDS_MAX: usize = 20_000;
+
+/// A run, paused at its cursor (the playback position), with what is needed to draw it.
 pub struct Still {
     run: Box<dyn Run>,
     pub(super) index: SceneIndex,
-    /// The number of the violation that is highlighted.
+    /// The index of the highlighted violation.
     focus: Option<usize>,
 }
 
-/// [`Still::again`] makes a run in pieces of this length, in microseconds, until it has this many records.
-const AGAIN: (u64, usize) = (1_000_000, 20_000);
-
 impl Still {
-    /// A story at the moment `at`. Without one, it stops where its own promise breaks, or else at its end.
+    /// Runs a story, and pauses it at `at`. With `None`, it pauses at the featured violation, or else at the end.
     pub fn of(scenario: Scenario, at: Option<SimTime>) -> Still {
         let seed = scenario.seed;
         let mut run = run::open(Arc::new(scenario), seed);
         run.seek(SimTime(u64::MAX));
-        let focus = featured_violation(run.as_ref()).filter(|_| at.is_none());
-        let broken = focus.map(|number| run.records()[run.violations()[number].at.index()].at);
-        if let Some(at) = at.or(broken) {
+        let focus = match at {
+            Some(_) => None,
+            None => featured_violation(run.as_ref()),
+        };
+        let violated_at = focus.map(|i| run.records()[run.violations()[i].at.index()].at);
+        if let Some(at) = at.or(violated_at) {
             run.seek(at);
         }
         let mut index = SceneIndex::new();
@@ -47,23 +54,23 @@ impl Still {
         Still { run, index, focus }
     }
 
-    /// Another copy of a run, with its narration and its cursor at the end. A page must not stand still, so a long run is
-    /// made only in part.
-    pub fn again(shown: &dyn Run, its: &SceneIndex) -> Still {
-        let mut run = run::open(Arc::clone(shown.scenario()), shown.seed());
-        while run.ended().is_none() && run.records().len() < AGAIN.1 {
-            run.seek(run.now().after_us(AGAIN.0));
+    /// Simulates a copy of a run with its narration, and pauses it at the end. The page must stay responsive, so a long run is
+    /// copied only in part.
+    pub fn again(original: &dyn Run, original_index: &SceneIndex) -> Still {
+        let mut run = run::open(Arc::clone(original.scenario()), original.seed());
+        while run.ended().is_none() && run.records().len() < COPY_RECORDS_MAX {
+            run.seek(run.now().after_us(COPY_STEP_US));
         }
         let mut index = SceneIndex::new();
         index.update(run.as_ref());
-        index.copy_lines_from(its);
+        index.copy_lines_from(original_index);
         let focus = None;
         Still { run, index, focus }
     }
 
-    /// Gives a changed story a narration that says how it differs from the story itself.
-    pub fn tell_like(&mut self, story: &Still) {
-        let before = (story.run(), &*story.index);
+    /// Rewrites the narration of a changed story, to say how it differs from the `original`.
+    pub fn tell_like(&mut self, original: &Still) {
+        let before = (original.run(), &*original.index);
         retell(
             &mut self.index,
             self.run.as_ref(),
@@ -73,72 +80,74 @@ impl Still {
         );
     }
 
-    /// Where the promise breaks that `story` is told for, or else the first promise that this run is about.
+    /// Returns when this run breaks a promise that `story` features, or else when it first breaks one that is relevant to it.
     pub fn broken_at(&self, story: &Scenario) -> Option<SimTime> {
         let run = self.run();
-        let own = featured_promises(story).find_map(|promise| first_violation_index(run, promise));
-        let own = own.map(|number| &run.violations()[number]);
-        Some(self.moment_of(own.or_else(|| first_relevant_violations(run).next())?))
+        let featured =
+            featured_promises(story).find_map(|promise| first_violation_index(run, promise));
+        let featured = featured.map(|i| &run.violations()[i]);
+        Some(self.time_of(featured.or_else(|| first_relevant_violations(run).next())?))
     }
 
-    /// The moment to show, unless an author has chosen one: the story's own violation, or else its last line or its end.
-    /// If all copies agree by then, the picture would not show how they got there. So it is the last update that a copy
-    /// still lacks, halfway to that copy, but never before the end of the last request.
+    /// Returns the default moment for a picture: the featured violation, or else the last line of the narration, or else the end.
     ///
-    /// Ask while the cursor is at the end. It stays there.
+    /// If all replicas agree by then, the picture would not show how they got there. The moment is then earlier, when the last
+    /// update is halfway to a replica that lacks it, but never before the end of the last request.
+    ///
+    /// The cursor must be at the end of the run, and is there again afterwards.
     pub fn key_moment(&mut self) -> SimTime {
-        if let Some(number) = featured_violation(self.run()) {
-            return self.moment_of(&self.run.violations()[number]);
+        if let Some(i) = featured_violation(self.run()) {
+            return self.time_of(&self.run.violations()[i]);
         }
         let end = self.run.now();
-        let last = last_line_at(self.run(), &self.index).unwrap_or(end);
-        self.run.seek(last);
+        let last_line = last_line_at(self.run(), &self.index).unwrap_or(end);
+        self.run.seek(last_line);
         let earlier = Moment::new(self.run(), &self.index).moments_before_agreement();
-        let differing = std::iter::once(last).chain(earlier).find(|at| {
+        let differing = std::iter::once(last_line).chain(earlier).find(|at| {
             self.run.seek(*at);
             Moment::new(self.run(), &self.index).copies_differ()
         });
         self.run.seek(end);
-        differing.unwrap_or(last)
+        differing.unwrap_or(last_line)
     }
 
-    /// Goes to another moment. If a promise breaks there for the first time, it is highlighted, as on the page.
+    /// Moves the cursor. If a promise breaks there for the first time, its violation is highlighted, as on the page.
     pub fn seek(&mut self, at: SimTime) {
         self.run.seek(at);
         self.index.update(self.run.as_ref());
         let run = self.run();
-        let is_here = |violation: &Violation| self.moment_of(violation) == at;
-        let own = featured_violation(run).filter(|number| is_here(&run.violations()[*number]));
-        let here = first_relevant_violations(run).filter(|violation| is_here(violation));
-        let most_telling = here.map(|violation| violation.promise).min();
-        self.focus = own.or_else(|| first_violation_index(run, most_telling?));
+        let is_now = |violation: &Violation| self.time_of(violation) == at;
+        let featured = featured_violation(run).filter(|i| is_now(&run.violations()[*i]));
+        let current = first_relevant_violations(run).filter(|violation| is_now(violation));
+        let promise = current.map(|violation| violation.promise).min();
+        self.focus = featured.or_else(|| first_violation_index(run, promise?));
     }
 
-    /// The caption of its stage.
+    /// Returns the caption at the cursor.
     pub fn caption(&self) -> Caption {
         caption(self.run(), &self.index, self.violation())
     }
 
-    fn moment_of(&self, violation: &Violation) -> SimTime {
+    pub(super) fn time_of(&self, violation: &Violation) -> SimTime {
         self.run.records()[violation.at.index()].at
     }
 
-    /// The run, with its cursor at the moment.
+    /// Returns the run.
     pub fn run(&self) -> &dyn Run {
         self.run.as_ref()
     }
 
-    /// The index of that run.
+    /// Returns the run's index.
     pub fn index(&self) -> &SceneIndex {
         &self.index
     }
 
-    /// The violation that is highlighted.
+    /// Returns the highlighted violation.
     pub fn violation(&self) -> Option<&Violation> {
         self.run.violations().get(self.focus?)
     }
 
-    /// What a saved diagram shows of a span, or else of the time around the cursor.
+    /// Returns the view for an exported diagram of `span`, or else of the time around the cursor.
     pub fn diagram_view(&self, span: Option<Window>) -> DiagramView {
         let (run, index) = (self.run(), &self.index);
         match span {
@@ -147,25 +156,20 @@ impl Still {
         }
     }
 
-    /// The stage, for a size in pixels.
+    /// Draws the stage at a size in pixels.
     pub fn stage(&self, width: f64, height: f64) -> Stage {
         stage(self.run(), &self.index, width, height, self.violation())
     }
 
-    /// The messages that are on their way on this stage.
+    /// Returns the messages in flight on this stage.
     pub fn flights(&self, stage: &Stage) -> Vec<Flight> {
         flights(self.run(), &self.index, stage, self.violation())
     }
 
-    /// The stage with its messages, as SVG text.
+    /// Returns the stage with its messages, as SVG text.
     pub fn svg(&self, width: f64, height: f64) -> String {
         let (run, stage) = (self.run(), self.stage(width, height));
-        let flights = self.flights(&stage);
-        svg(
-            &stage,
-            &flights,
-            &marks(run, &self.index, &stage),
-            run.now().0,
-        )
+        let crosses = marks(run, &self.index, &stage);
+        svg(&stage, &self.flights(&stage), &crosses, run.now().0)
     }
 }

@@ -1,4 +1,4 @@
-//! The scene as SVG text. Its shapes have classes, and the page’s style sheets give them their looks.
+//! Writes shapes as SVG text. The elements have CSS classes, and the page’s style sheets give them their colours and strokes.
 
 use std::fmt::Write;
 
@@ -13,54 +13,54 @@ use crate::stage::Stage;
 use crate::stage::messages::{Flight, LossMark, position};
 use crate::traffic;
 
-/// The stage, the messages on the wire and the lost ones, at a moment in microseconds.
+/// Returns an SVG of the stage, with the messages in flight at `now_us` and the marks of lost ones.
 pub fn svg(stage: &Stage, flights: &[Flight], marks: &[LossMark], now_us: u64) -> String {
-    let mut out = Drawing::of(stage.width, stage.height);
+    let mut out = SvgWriter::new(stage.width, stage.height);
     out.stage(stage);
     out.messages(stage, flights, marks, now_us);
     out.finish()
 }
 
-/// The space-time diagram.
+/// Returns an SVG of a space-time diagram.
 pub fn diagram(diagram: &Diagram) -> String {
-    let mut out = Drawing::of(diagram.width, diagram.height);
+    let mut out = SvgWriter::new(diagram.width, diagram.height);
     out.shapes(&diagram.shapes());
     out.group("lane-words", "", &diagram.words(u64::MAX));
     out.finish()
 }
 
-/// Shapes on the ground of a picture, with a margin and at twice their size, which suits a slide. Returns its size too.
+/// Returns an SVG of shapes on a background, with a margin and at twice their size, which suits a slide. Returns its size too.
 pub fn enlarged(shapes: &[Shape], size: (f64, f64)) -> (String, (f64, f64)) {
     const MARGIN: u8 = 10;
-    let whole = Rect::new(0.0, 0.0, size.0, size.1).grown(MARGIN.into());
-    let [width, height] = [whole.w, whole.h].map(|length| tenths(2.0 * length));
-    let mut out = Drawing {
+    let background = Rect::new(0.0, 0.0, size.0, size.1).grown(MARGIN.into());
+    let [width, height] = [background.w, background.h].map(|length| tenths(2.0 * length));
+    let mut out = SvgWriter {
         text: format!(
             "<svg xmlns=\"http://www.w3.org/2000/svg\" class=\"scene\" width=\"{width}\" height=\"{height}\">\n\
              <g transform=\"scale(2) translate({MARGIN} {MARGIN})\">\n"
         ),
     };
-    out.shapes(&[Shape::new("picture-ground", Form::Rect(whole, 0.0))]);
+    out.shapes(&[Shape::new("picture-ground", Form::Rect(background, 0.0))]);
     out.shapes(shapes);
     out.text += "</g>\n";
-    (out.finish(), (2.0 * whole.w, 2.0 * whole.h))
+    (out.finish(), (2.0 * background.w, 2.0 * background.h))
 }
 
-/// A picture that a browser has written as XML, so that other programs can open it. Browsers write the control characters
-/// of a name as they are, although XML forbids them.
+/// Escapes the control characters in XML from a browser, so that other programs can open it. Browsers write those of a name
+/// as they are, although XML forbids them.
 pub fn well_formed(xml: &str) -> String {
     text::escape::line(xml).into_owned()
 }
 
-/// The element of a shape.
+/// Returns the SVG element of a shape.
 pub fn markup(shape: &Shape) -> String {
     match shape.head() {
-        (head, words) if words.is_empty() => format!("<{head}/>"),
-        (head, words) => format!("<{head}>{words}</text>"),
+        (tag, text) if text.is_empty() => format!("<{tag}/>"),
+        (tag, text) => format!("<{tag}>{text}</text>"),
     }
 }
 
-/// The element of a form that has presentation attributes in place of classes, for SVG that is shown without a style sheet.
+/// Returns an element that has presentation attributes in place of classes, for SVG that is shown without a style sheet.
 pub fn styled_markup(form: Form, style: &[(&str, &str)]) -> String {
     let shape = Shape::new("", form);
     let (name, attributes, text) = shape.element();
@@ -70,7 +70,7 @@ pub fn styled_markup(form: Form, style: &[(&str, &str)]) -> String {
     element(name, &attributes, &escape::markup(&escape::line(text)))
 }
 
-/// Any element. `content` is markup.
+/// Returns any element. The attributes are escaped, but `content` must be markup already.
 pub fn element(name: &str, attributes: &[(&str, &str)], content: &str) -> String {
     let mut tag = name.to_owned();
     for (name, value) in attributes {
@@ -84,13 +84,13 @@ pub fn element(name: &str, attributes: &[(&str, &str)], content: &str) -> String
 }
 
 /// SVG text that is being written.
-pub(super) struct Drawing {
+pub(super) struct SvgWriter {
     pub text: String,
 }
 
-impl Drawing {
-    /// An empty drawing of this size. It looks as on the page, even if a browser opens only this file.
-    fn of(width: f64, height: f64) -> Self {
+impl SvgWriter {
+    /// Starts an SVG of this size. It links the page's style sheets, so a browser can show the file by itself.
+    fn new(width: f64, height: f64) -> Self {
         let mut text = String::new();
         for style in ["tokens", "stage", "diagram"] {
             let _ = writeln!(
@@ -103,7 +103,7 @@ impl Drawing {
             text,
             "<svg xmlns=\"http://www.w3.org/2000/svg\" class=\"scene\" viewBox=\"0 0 {width} {height}\">"
         );
-        Drawing { text }
+        SvgWriter { text }
     }
 
     pub fn finish(self) -> String {
@@ -122,37 +122,38 @@ impl Drawing {
         self.text += "</g>\n";
     }
 
-    /// Everything on the stage that does not move.
+    /// Writes everything on the stage that does not move.
     pub fn stage(&mut self, stage: &Stage) {
         for group in stage.groups() {
             self.group(group.class, group.aria, &group.shapes);
         }
     }
 
-    /// All layers of live traffic at a moment.
+    /// Writes all layers of the picture of live traffic at a moment.
     pub fn traffic(&mut self, picture: &traffic::Picture, at: SimTime) {
-        self.moved(
+        self.translated_group(
             Point::new(-picture.scroll(at), 0.0),
             picture.past.iter().map(|mark| &mark.shape),
         );
         self.shapes(picture.present.iter().map(|mark| &mark.shape));
         self.shapes(&picture.wires);
         for chip in picture.chips(at) {
-            self.moved(chip.at, chip.shapes);
+            self.translated_group(chip.at, chip.shapes);
         }
     }
 
-    fn moved<'a>(&mut self, by: Point, shapes: impl IntoIterator<Item = &'a Shape>) {
+    fn translated_group<'a>(&mut self, offset: Point, shapes: impl IntoIterator<Item = &'a Shape>) {
         let _ = writeln!(
             self.text,
             "<g transform=\"translate({} {})\">",
-            tenths(by.x),
-            tenths(by.y)
+            tenths(offset.x),
+            tenths(offset.y)
         );
         self.shapes(shapes);
         self.text += "</g>\n";
     }
 
+    /// Writes the crosses of lost messages, and the messages in flight with their trails.
     pub fn messages(&mut self, stage: &Stage, flights: &[Flight], marks: &[LossMark], now_us: u64) {
         for mark in marks {
             let cross = glyphs::cross(mark.at, 0.5 * stage.chip_radius);
@@ -160,8 +161,8 @@ impl Drawing {
         }
         for flight in flights {
             let at = position(flight, now_us as f64);
-            let place = format!("translate({} {})", tenths(at.x), tenths(at.y));
-            let _ = writeln!(self.text, "<g class=\"chip\" transform=\"{place}\">");
+            let transform = format!("translate({} {})", tenths(at.x), tenths(at.y));
+            let _ = writeln!(self.text, "<g class=\"chip\" transform=\"{transform}\">");
             let trail = flight.trail(flight.trip.share(now_us as f64));
             let mut shapes = flight.shapes(stage.chip_radius);
             if !trail.is_empty() {
@@ -186,7 +187,7 @@ mod tests {
 
     #[test]
     fn a_picture_has_no_character_that_xml_forbids() {
-        let mut drawing = Drawing::of(1.0, 1.0);
+        let mut drawing = SvgWriter::new(1.0, 1.0);
         drawing.group(
             "node",
             "<\u{1b}\u{ffff}]]>",

@@ -1,4 +1,4 @@
-//! Breaks the words around a picture into lines, also in scripts that have no spaces.
+//! Line wrapping for the text around a picture, also in scripts that have no spaces.
 
 use text::language::is_square;
 
@@ -9,29 +9,29 @@ const CLOSING: &str = "。，、；：！？）」』》】”’…ー.,;:!?)";
 /// No line ends with one of these.
 const OPENING: &str = "（「『《【“‘(";
 
-/// `text` in lines that are at most `room` pixels wide. A line ends at a space, or beside a Chinese, Japanese or Korean
+/// Wraps `text` into lines of at most `width_max` pixels. A line ends at a space, or beside a Chinese, Japanese or Korean
 /// character. A word that is wider than a line is divided.
-pub fn wrap(text: &str, face: Face, size: f64, room: f64) -> Vec<String> {
+pub fn wrap(text: &str, face: Face, font_size: f64, width_max: f64) -> Vec<String> {
     let mut lines = Vec::new();
     let mut line = String::new();
-    // The last place at which the line may end.
-    let mut end = 0;
+    // The byte offset of the last point at which the line may break.
+    let mut break_at = 0;
     for next in text.chars() {
-        let last = line.chars().next_back().unwrap_or(' ');
+        let previous = line.chars().next_back().unwrap_or(' ');
         if next.is_whitespace() {
-            line.extend((last != ' ').then_some(' '));
+            line.extend((previous != ' ').then_some(' '));
             continue;
         }
-        let is_joined = CLOSING.contains(next) || OPENING.contains(last);
-        if last == ' ' || (is_square(last) || is_square(next)) && !is_joined {
-            end = line.len();
+        let forbids_break = CLOSING.contains(next) || OPENING.contains(previous);
+        if previous == ' ' || (is_square(previous) || is_square(next)) && !forbids_break {
+            break_at = line.len();
         }
-        let before = line.len();
+        let old_len = line.len();
         line.push(next);
-        if before > 0 && width(&line, face, size) > room {
-            let rest = line.split_off(if end > 0 { end } else { before });
+        if old_len > 0 && width(&line, face, font_size) > width_max {
+            let rest = line.split_off(if break_at > 0 { break_at } else { old_len });
             lines.push(line.trim_end().to_owned());
-            (line, end) = (rest, 0);
+            (line, break_at) = (rest, 0);
         }
     }
     lines.extend((!line.is_empty()).then(|| line.trim_end().to_owned()));

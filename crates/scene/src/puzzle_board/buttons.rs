@@ -1,16 +1,16 @@
-//! The moves that are no arrival of a message. Each is a button that names who acts.
+//! The buttons of a puzzle's board: one for each move other than a delivery, such as a client's next request or a crash.
 
 use narration::Wording;
 use replication::explore::game::Move;
-use replication::primitives::ids::{ClientId, NodeId, Place};
+use replication::primitives::ids::{NodeId, Place};
 use replication::scenario::{ClientOperation, Does};
 use text::tr;
 
 use super::card::PieceCard;
-use super::room::{Room, Spot};
-use super::{Piece, Table, labels};
+use super::placement::{Placer, Spot};
+use super::{Context, Piece, labels};
 
-/// A button that has no place yet.
+/// A button that has candidate positions, but is not placed yet.
 pub struct MoveButton {
     class: &'static str,
     card: PieceCard,
@@ -19,48 +19,50 @@ pub struct MoveButton {
 }
 
 impl MoveButton {
-    /// The button of a move, unless that is an arrival.
-    pub fn of(does: Move, table: &Table<'_>, room: &Room) -> Option<MoveButton> {
-        let name = |node| table.moment.place_name(Place::Node(node));
-        let of_node = |node: NodeId, words: String| {
-            let card = PieceCard::of(&words, "", table.stage);
+    /// Returns the button for a move, or `None` for a delivery.
+    pub fn new(action: Move, context: &Context<'_>, placer: &Placer) -> Option<MoveButton> {
+        let name = |node| context.moment.place_name(Place::Node(node));
+        let beside_node = |node: NodeId, title: String| {
+            let card = PieceCard::new(&title, "", context.stage);
+            let body = context.stage.layout.body(Place::Node(node))?;
             Some(MoveButton {
                 class: "fault",
-                spots: room.beside(table.stage.layout.body(Place::Node(node))?, card.rect),
+                spots: placer.spots_beside(body, card.rect),
                 card,
-                aria: words,
+                aria: title,
             })
         };
-        match does {
-            Move::Step { client, step, .. } => Self::of_step(does, (client, step), table, room),
-            Move::Crash(node) => of_node(
+        match action {
+            Move::Step { .. } => Self::for_request(action, context, placer),
+            Move::Crash(node) => beside_node(
                 node,
                 tr!(context: "button of a puzzle", "Crash {copy}", copy = name(node)),
             ),
-            Move::Restart(node) => of_node(
+            Move::Restart(node) => beside_node(
                 node,
                 tr!(context: "button of a puzzle", "Restart {copy}", copy = name(node)),
             ),
-            Move::Stand(node) => of_node(
+            Move::Stand(node) => beside_node(
                 node,
                 tr!(context: "button of a puzzle", "Elect {copy}", copy = name(node)),
             ),
-            Move::Apply(node, _) => of_node(
+            Move::Apply(node, _) => beside_node(
                 node,
                 tr!(context: "button of a puzzle", "Apply at {copy}", copy = name(node)),
             ),
             Move::Cut(seq) => {
-                let flight = table.flight(seq)?;
-                let message = labels::label(table, &flight).words;
-                let [from, to] = [flight.from, flight.to].map(|it| table.moment.place_name(it));
-                let card = PieceCard::of(
+                let flight = context.flight(seq)?;
+                let message = labels::label(context, &flight).text;
+                let [from, to] =
+                    [flight.from, flight.to].map(|place| context.moment.place_name(place));
+                let card = PieceCard::new(
                     tr!(context: "button that loses a message", "Cut"),
                     &tr!(context: "below the button “Cut”", "lose “{message}”"),
-                    table.stage,
+                    context.stage,
                 );
                 Some(MoveButton {
                     class: "fault",
-                    spots: room.beside(room.of(Move::Deliver(seq))?, card.rect),
+                    spots: placer.spots_beside(placer.rect_of(Move::Deliver(seq))?, card.rect),
                     card,
                     aria: tr!("Cut, and lose “{message}” from {from} to {to}"),
                 })
@@ -69,22 +71,19 @@ impl MoveButton {
         }
     }
 
-    /// A step stands beside its person. If there is a choice of replicas, it stands on the wire to its replica.
-    fn of_step(
-        does: Move,
-        (client, step): (ClientId, usize),
-        table: &Table<'_>,
-        room: &Room,
-    ) -> Option<MoveButton> {
-        let (moment, layout) = (&table.moment, &table.stage.layout);
-        let plan = moment.run.scenario().clients.get(usize::from(client.0))?;
-        let (Does::Steps(steps), Move::Step { asks, .. }) = (&plan.does, does) else {
+    /// The button for a client's next request is beside the client or, if there is a choice of replicas, on the wire to one.
+    fn for_request(action: Move, context: &Context<'_>, placer: &Placer) -> Option<MoveButton> {
+        let Move::Step { client, step, asks } = action else {
             return None;
         };
-        let position = table.game.position_after(table.played);
-        let copies = table.names(position.receivers(does).map(Place::Node));
+        let (moment, layout) = (&context.moment, &context.stage.layout);
+        let plan = moment.run.scenario().clients.get(usize::from(client.0))?;
+        let Does::Steps(steps) = &plan.does else {
+            return None;
+        };
+        let copies = context.list_names(context.position.receivers(action).map(Place::Node));
         let who = text::language::name(&plan.name);
-        let (words, below, aria) = match steps.get(step)?.act.deed {
+        let (title, subtitle, aria) = match steps.get(step)?.act.deed {
             ClientOperation::Write(key, change) => {
                 let value = moment.change_label(key, change);
                 (
@@ -99,31 +98,33 @@ impl MoveButton {
                 tr!("{who}: Read from {copies}"),
             ),
         };
-        let below = if copies.is_empty() { "" } else { &below };
-        let card = PieceCard::of(&words, below, table.stage);
-        let seat = layout.people.get(usize::from(client.0))?;
-        let chosen = asks.iter().next().map(Place::Node);
-        let spots = match chosen.and_then(|it| layout.route(Place::Client(client), it)) {
-            Some(wire) => room.along(&wire, card.rect),
-            None => {
-                let usual = (seat.buttons.h > 0.0).then(|| Spot::usual(seat.buttons.centre()));
-                Vec::from_iter(usual.into_iter().chain(room.beside(seat.body, card.rect)))
-            }
+        let subtitle = if copies.is_empty() { "" } else { &subtitle };
+        let card = PieceCard::new(&title, subtitle, context.stage);
+        let client_layout = layout.people.get(usize::from(client.0))?;
+        let spots = if let Some(replica) = asks.iter().next()
+            && let Some(wire) = layout.route(Place::Client(client), Place::Node(replica))
+        {
+            placer.spots_along(&wire, card.rect)
+        } else {
+            let button_area = client_layout.buttons;
+            let preferred = (button_area.h > 0.0).then(|| Spot::preferred(button_area.centre()));
+            let others = placer.spots_beside(client_layout.body, card.rect);
+            preferred.into_iter().chain(others).collect()
         };
         Some(MoveButton {
             class: "request",
-            aria: if copies.is_empty() { words } else { aria },
+            aria: if copies.is_empty() { title } else { aria },
             card,
             spots,
         })
     }
 
-    /// Its piece, at the best of its spots.
-    pub fn placed(self, does: Move, room: &mut Room) -> Piece {
+    /// Puts the button at the best of its spots, and returns it as a piece.
+    pub fn place(self, action: Move, placer: &mut Placer) -> Piece {
         Piece {
-            does,
+            does: action,
             is_free: true,
-            rect: room.place(does, self.card.rect, &self.spots),
+            rect: placer.place(action, self.card.rect, &self.spots),
             comes_from: None,
             class: self.class.to_owned(),
             shapes: self.card.shapes(None),

@@ -1,4 +1,4 @@
-//! What a message says, in a few plain words.
+//! The short text on a message in a puzzle, such as "write $40" or "refused: I am behind".
 
 use narration::Wording;
 use replication::primitives::ids::{KeyId, KeySet, Place, Value};
@@ -6,50 +6,55 @@ use replication::trace::{Action, Kind, MessageKind, Record};
 use run_index::Message;
 use text::tr;
 
-use super::Table;
+use super::Context;
 use crate::stage::messages::Flight;
 
-/// The words on a message.
+/// The label of a message's card.
+#[derive(Default)]
 pub struct MessageLabel {
-    pub words: String,
-    /// The class of its colour, if its words call for one.
-    pub tone: &'static str,
+    pub text: String,
+    /// The CSS class of a colour that the text calls for, or empty.
+    pub class: &'static str,
 }
 
-/// Why a replica answers the message of a leader without taking it.
+/// Why a replica answers a leader's message without accepting it.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub enum Objection {
-    /// It knows of a later election.
-    Replaced,
-    /// The entries don't follow on from its log.
-    Gap,
-    /// It has restarted, and asks for what it has missed.
+pub enum Rejection {
+    /// The replica knows of a later election.
+    StaleEpoch,
+    /// The entries don't continue the replica's log.
+    LogGap,
+    /// The replica has restarted, and asks for what it has missed.
     Behind,
 }
 
-/// The label of a message.
-pub fn label(table: &Table<'_>, flight: &Flight) -> MessageLabel {
-    let sent = table.moment.message(flight.seq);
-    let words = sent.map(|(record, message)| match refusal(table, record, &message) {
-        Some(why) => (why.to_owned(), "t-warn"),
-        None => (words(table, flight, &message), tone(&message)),
-    });
-    let (words, tone) = words.unwrap_or_default();
-    MessageLabel { words, tone }
+/// Returns the label of a message.
+pub fn label(context: &Context<'_>, flight: &Flight) -> MessageLabel {
+    let Some((record, message)) = context.moment.message(flight.seq) else {
+        return MessageLabel::default();
+    };
+    let (text, class) = match refusal_text(context, record, &message) {
+        Some(text) => (text.to_owned(), "t-warn"),
+        None => (
+            message_text(context, flight, &message),
+            colour_class(&message),
+        ),
+    };
+    MessageLabel { text, class }
 }
 
-/// The words on a new leader's first entry.
-pub fn i_lead() -> &'static str {
+/// The text on a new leader's first log entry, which changes no data.
+pub fn no_op_text() -> &'static str {
     tr!(context: "short words on a message", "I lead")
 }
 
-/// The words on the answer to a write that is done.
-pub fn saved() -> &'static str {
+/// The text on the acknowledgement of a client's write.
+pub fn saved_text() -> &'static str {
     tr!(context: "short words on a message", "saved")
 }
 
-/// A new leader's first entry stands out, and a heartbeat stands back.
-fn tone(message: &Message) -> &'static str {
+/// A new leader's first entry stands out, and a heartbeat is muted.
+fn colour_class(message: &Message) -> &'static str {
     match message.kind {
         _ if message.carries_no_op() => "t-leader",
         MessageKind::Heartbeat => "t-muted",
@@ -57,36 +62,41 @@ fn tone(message: &Message) -> &'static str {
     }
 }
 
-fn refusal(table: &Table<'_>, record: &Record, message: &Message) -> Option<&'static str> {
+/// Returns the text of a message that refuses something, or `None` for any other message.
+fn refusal_text(context: &Context<'_>, record: &Record, message: &Message) -> Option<&'static str> {
     Some(match message.kind {
         MessageKind::NotLeader => tr!(context: "short words on a message", "refused: I don’t lead"),
         MessageKind::TooStale => tr!(context: "short words on a message", "refused: I am behind"),
         MessageKind::PositionLost => {
             tr!(context: "short words on a message", "refused: that write is lost")
         }
-        MessageKind::Refused if table.moment.is_multi_leader() => {
+        MessageKind::Refused if context.moment.is_multi_leader() => {
             tr!(context: "short words on a message", "refused: a conflict")
         }
         MessageKind::Refused => tr!(context: "short words on a message", "refused: too few copies"),
-        _ => match objection(table, record)? {
-            Objection::Replaced => {
+        _ => match rejection(context, record)? {
+            Rejection::StaleEpoch => {
                 tr!(context: "short words on a message", "refused: there was an election")
             }
-            Objection::Gap => tr!(context: "short words on a message", "refused: a gap in my log"),
-            Objection::Behind => return None,
+            Rejection::LogGap => {
+                tr!(context: "short words on a message", "refused: a gap in my log")
+            }
+            Rejection::Behind => return None,
         },
     })
 }
 
-fn words(table: &Table<'_>, flight: &Flight, message: &Message) -> String {
+fn message_text(context: &Context<'_>, flight: &Flight, message: &Message) -> String {
     use MessageKind as M;
-    let (moment, carries) = (&table.moment, &message.carries);
+    let (moment, carries) = (&context.moment, &message.carries);
     let value = flight.write.map(|write| match message.kind {
         M::Write => moment.request_label(write),
         _ => moment.result_label(write),
     });
-    let words = match (message.kind, value) {
-        (M::Read | M::Fetch | M::Answer | M::Fetched, _) => return of_read(table, flight, message),
+    let text = match (message.kind, value) {
+        (M::Read | M::Fetch | M::Answer | M::Fetched, _) => {
+            return read_text(context, flight, message);
+        }
         (M::Append | M::Replicate, Some(value)) if carries.entries > 1 => {
             return tr!(context: "short words on a message", "log up to {value}");
         }
@@ -108,7 +118,7 @@ fn words(table: &Table<'_>, flight: &Flight, message: &Message) -> String {
         (M::Certify, Some(value)) => {
             return tr!(context: "short words on a message", "may I write {value}?");
         }
-        (M::Append, None) if carries.entries > 0 => i_lead(),
+        (M::Append, None) if carries.entries > 0 => no_op_text(),
         (M::Ack, None) if carries.upto.is_none() => {
             tr!(context: "short words on a message", "send me the rest")
         }
@@ -120,7 +130,7 @@ fn words(table: &Table<'_>, flight: &Flight, message: &Message) -> String {
             tr!(context: "short words on a message", "I have it")
         }
         (M::Repair | M::Differ, _) => tr!(context: "short words on a message", "repair"),
-        (M::Done, _) => saved(),
+        (M::Done, _) => saved_text(),
         (M::Ask, _) if !moment.polls_lag() => {
             tr!(context: "short words on a message", "who leads?")
         }
@@ -147,34 +157,35 @@ fn words(table: &Table<'_>, flight: &Flight, message: &Message) -> String {
             tr!(context: "short words on a message", "refused")
         }
     };
-    words.to_owned()
+    text.to_owned()
 }
 
-/// A read or its answer. It names its keys if there are several, and is "late" if its reader has gone on.
-fn of_read(table: &Table<'_>, flight: &Flight, message: &Message) -> String {
-    let (moment, carries, value) = (&table.moment, &message.carries, &flight.text);
+/// Returns the text of a read or its answer. It names its keys if there are several, and says "late" if the read is already over.
+fn read_text(context: &Context<'_>, flight: &Flight, message: &Message) -> String {
+    let (moment, carries, value) = (&context.moment, &message.carries, &flight.text);
     let action = carries
         .op
         .and_then(|op| Some(moment.index.requests.get(op)?.action));
     let keys = match (carries.key, action) {
         (Some(key), _) => KeySet::from_iter([key]),
         (None, Some(Action::Read { keys })) => {
-            let is_here = |key: &_| Some(moment.structure.partition_of(*key)) == carries.partition;
-            keys.iter().filter(is_here).collect()
+            let is_in_partition =
+                |key: &_| Some(moment.structure.partition_of(*key)) == carries.partition;
+            keys.iter().filter(is_in_partition).collect()
         }
         _ => KeySet::default(),
     };
-    let keys =
-        Some(moment.key_names(keys)).filter(|it| moment.structure.keys > 1 && !it.is_empty());
+    let names = moment.key_names(keys);
+    let key_names = (moment.structure.keys > 1 && !names.is_empty()).then_some(names);
     let end = carries.op.and_then(|op| moment.end_of(op));
     let is_late = end.is_some_and(|end| {
-        let has_arrived = |it: &Record| it.kind == Kind::Delivered && it.cause == Some(flight.seq);
-        !moment.run.records()[..end.seq.index()]
-            .iter()
-            .any(has_arrived)
+        let before_end = &moment.run.records()[..end.seq.index()];
+        let delivers =
+            |record: &Record| record.kind == Kind::Delivered && record.cause == Some(flight.seq);
+        !before_end.iter().any(delivers)
     });
     let is_answer = matches!(message.kind, MessageKind::Answer | MessageKind::Fetched);
-    match (is_answer, is_late, keys) {
+    match (is_answer, is_late, key_names) {
         (false, false, None) => tr!(context: "short words on a message", "read").to_owned(),
         (false, true, None) => tr!(context: "short words on a message", "late read").to_owned(),
         (false, false, Some(keys)) => tr!(context: "short words on a message", "read {keys}"),
@@ -193,26 +204,39 @@ fn of_read(table: &Table<'_>, flight: &Flight, message: &Message) -> String {
     }
 }
 
-/// The objection that a record sends, if it sends one. All three look the same, so what it answers has to tell.
-pub fn objection(table: &Table<'_>, record: &Record) -> Option<Objection> {
-    let is_one = |it: &Message| it.kind == MessageKind::Ack && it.carries.upto.is_none();
-    let message = Message::of(record).filter(is_one)?;
-    let causes = std::iter::successors(Some(record), |it| table.moment.record(it.cause?));
-    let mut earlier = causes.skip(1).filter_map(|it| Some((it, Message::of(it)?)));
-    let Some((asked_at, asked)) = earlier.next().filter(|(_, it)| it.from == message.to) else {
-        return Some(Objection::Behind);
+/// Returns the rejection that a record sends, if any. All three are an `Ack` without a position, so the request tells them apart.
+pub fn rejection(context: &Context<'_>, record: &Record) -> Option<Rejection> {
+    let reply = Message::of(record)?;
+    if reply.kind != MessageKind::Ack || reply.carries.upto.is_some() {
+        return None;
+    }
+    let causes = std::iter::successors(Some(record), |effect| context.moment.record(effect.cause?));
+    let trigger = causes
+        .skip(1)
+        .find_map(|cause| Some((cause, Message::of(cause)?)));
+    let Some((request_record, request)) = trigger.filter(|(_, request)| request.from == reply.to)
+    else {
+        return Some(Rejection::Behind);
     };
-    let epoch = |place: Place, at: &Record| {
-        let runs = (0..=table.played).map(|after| &table.game.position_after(after).run);
-        let run = runs.into_iter().find(|it| it.happened() > at.seq.index())?;
+    // A node's epoch at the end of the move that made a record.
+    let epoch = |place: Place, record: &Record| {
+        let mut runs = (0..=context.played).map(|played| &context.game.position_after(played).run);
+        let run = runs.find(|run| run.happened() > record.seq.index())?;
         let mut nodes = run.nodes().into_iter();
-        let logs = nodes.find(|it| Place::Node(it.id) == place)?.logs;
-        let mut logs = logs.iter();
-        Some((logs.find(|it| Some(it.partition) == message.carries.partition))?.epoch)
+        let mut logs = nodes
+            .find(|node| Place::Node(node.id) == place)?
+            .logs
+            .into_iter();
+        let log = logs.find(|log| Some(log.partition) == reply.carries.partition)?;
+        Some(log.epoch)
     };
-    Some(match asked.kind {
-        _ if epoch(asked.from, asked_at) < epoch(message.from, record) => Objection::Replaced,
-        MessageKind::Append => Objection::Gap,
-        _ => Objection::Behind,
-    })
+    Some(
+        if epoch(request.from, request_record) < epoch(reply.from, record) {
+            Rejection::StaleEpoch
+        } else if request.kind == MessageKind::Append {
+            Rejection::LogGap
+        } else {
+            Rejection::Behind
+        },
+    )
 }

@@ -1,19 +1,20 @@
-//! A puzzle's position: the stage, with a piece to tap for each move, and a sentence about the last move.
+//! The board of a puzzle, in which the player tries to break a consistency guarantee by choosing what happens next.
 //!
-//! Each piece is a card with its words inside. Messages wait on their wires. What people and replicas can do is a button.
+//! A board is the stage (the picture of nodes and clients) with a *piece* to tap for each move, and a sentence about the last move.
+//! A piece is a card with text: either a message that waits on its wire to be delivered, or a button for a client or a replica.
 
 mod buttons;
 mod card;
-mod happened;
+mod client_wires;
 mod labels;
-mod people;
-mod room;
+mod last_move;
+mod placement;
 mod spread;
 
 use std::rc::Rc;
 
 use narration::Wording;
-use replication::explore::game::{Game, Move};
+use replication::explore::game::{Game, GamePosition, Move};
 use replication::primitives::ids::Place;
 use replication::trace::{Kind, Record, Seq};
 use run_index::{DisplayOptions, Moment, first_violation_index};
@@ -27,204 +28,207 @@ use crate::stage::layout::{Cast, Layout};
 use crate::stage::messages::{ChipShape, Flight, flights_of};
 use crate::stage::{Actor, Stage, stage_with};
 use buttons::MoveButton;
-use card::PieceCard;
-use room::Room;
+use card::{PieceCard, short_name};
+use client_wires::Guide;
+use placement::{Placer, heading};
 
-/// The most messages that are shown passing after one move.
-const PASSING_MAX: usize = 3;
+/// The most messages whose delivery is shown after one move.
+const DELIVERED_MAX: usize = 3;
 
-/// A position, drawn.
+/// The picture of one position of a puzzle.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct PuzzleBoard {
-    /// The stage. A person has wires only to the replicas of their last operation.
+    /// The stage. A client has wires only to the replicas of its last operation.
     pub stage: Stage,
-    /// The lines from people to the other replicas that their next step goes to, or can go to.
+    /// The lines from clients to the other replicas that their next request goes to, or can go to.
     pub guides: Vec<Shape>,
-    /// The buttons, and then the messages that wait.
+    /// The buttons, and then the waiting messages.
     pub pieces: Vec<Piece>,
-    /// The messages that the last move has made arrive, in order. Each ends at its receiver.
+    /// The messages that the last move delivered, in order. Each moves to its receiver.
     pub passing: Vec<Piece>,
     /// What the last move did, in a sentence or two. Empty at the start.
     pub happened: String,
 }
 
-/// A message or a button.
+/// A message or a button on the board.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Piece {
-    /// Its move. It is also its key in every position.
+    /// The move that a tap plays. It also identifies the piece from one position to the next.
     pub does: Move,
-    /// Whether that move is possible. A message may wait behind another one, or for a replica that is down.
+    /// Whether the move is possible. A message may wait behind another one, or for a replica that is down.
     pub is_free: bool,
-    /// Its card, which has all its words and reacts to taps.
+    /// The card, which contains all text and reacts to taps.
     pub rect: Rect,
-    /// Where it comes from, if it has just been sent.
+    /// Where its animation starts, if it has just been sent or delivered.
     pub comes_from: Option<Point>,
-    /// Its classes in style sheets.
+    /// The CSS classes.
     pub class: String,
-    /// Its shapes, around its own middle.
+    /// The shapes, centred on the origin.
     pub shapes: Vec<Shape>,
     /// What a screen reader says.
     pub aria: String,
 }
 
 /// What every part of a board is drawn from.
-struct Table<'a> {
+struct Context<'a> {
     game: &'a Game,
-    /// After how many moves.
+    /// How many moves have been played.
     played: usize,
+    /// The position after these moves.
+    position: &'a GamePosition,
     moment: Moment<'a>,
     index: &'a SceneIndex,
     stage: &'a Stage,
 }
 
-/// Draws the position after `played` moves. Pieces of the board `before` it stay where they are, if they cover nothing.
+/// Draws the position after `played` moves. Pieces of the `previous` board stay where they are, if they cover nothing.
 pub fn board(
     game: &Game,
     played: usize,
     size: (f64, f64),
-    before: Option<&PuzzleBoard>,
+    previous: Option<&PuzzleBoard>,
 ) -> PuzzleBoard {
     let position = game.position_after(played);
     let run = position.run.as_ref();
     let mut index = SceneIndex::new();
     index.update(run);
-    let fresh = || {
-        spread::spread(Layout::of(
-            Cast::of(run.scenario(), DisplayOptions::BOARD),
-            size.0,
-            size.1,
-        ))
+    let layout = match previous {
+        Some(board) => Rc::clone(&board.stage.layout),
+        None => {
+            let spec = Cast::of(run.scenario(), DisplayOptions::BOARD);
+            Rc::new(spread::spread(Layout::of(spec, size.0, size.1)))
+        }
     };
-    let layout = before.map_or_else(|| Rc::new(fresh()), |it| Rc::clone(&it.stage.layout));
     index.offer(&layout, size);
-    let broken = first_violation_index(run, game.puzzle().promise).filter(|_| position.is_won);
-    let violation = broken.map(|number| &run.violations()[number]);
-    // Any other violation than the one that wins would look like a win.
-    let shows = DisplayOptions::BOARD.with_verdicts(violation.is_some());
-    let mut stage = stage_with(run, &index, size, violation, shows);
+    // Only the winning violation is marked. Any other one would look like a win.
+    let violation = match first_violation_index(run, game.puzzle().promise) {
+        Some(first) if position.is_won => Some(&run.violations()[first]),
+        _ => None,
+    };
+    let display = DisplayOptions::BOARD.with_verdicts(violation.is_some());
+    let mut stage = stage_with(run, &index, size, violation, display);
 
+    // A message that can't be tapped is worth its space only if it shows a value.
     let mut waiting = flights_of(run, &index, &position.waiting, &stage, None);
-    // A message that can't be tapped is worth its room only if it has a value.
-    waiting.retain(|it| !it.text.is_empty() || position.moves.contains(&Move::Deliver(it.seq)));
-    let guides = people::rewire(&mut stage, position, &Moment::new(run, &index), &waiting);
-    let table = Table {
+    waiting.retain(|flight| {
+        !flight.text.is_empty() || position.moves.contains(&Move::Deliver(flight.seq))
+    });
+    let moment = Moment::new(run, &index);
+    let guides = client_wires::rewire(&mut stage, position, &moment, &waiting);
+    let context = Context {
         game,
         played,
-        moment: Moment::new(run, &index),
+        position,
+        moment,
         index: &index,
         stage: &stage,
     };
-    let old = before.map_or(&[][..], |board| &board.pieces);
-    let (pieces, passing) = (table.pieces(&waiting, &guides, old), table.passing(old));
+    let old_pieces = previous.map_or(&[][..], |board| &board.pieces);
     PuzzleBoard {
-        happened: happened::sentences(&table, old),
+        pieces: context.pieces(&waiting, &guides, old_pieces),
+        passing: context.delivered_pieces(old_pieces),
+        happened: last_move::describe(&context, old_pieces),
+        guides: guides.iter().map(Guide::shape).collect(),
         stage,
-        guides: Vec::from_iter(
-            guides
-                .iter()
-                .map(|(class, it)| Shape::path(*class, it.path())),
-        ),
-        pieces,
-        passing,
     }
 }
 
-/// What the search knows of a puzzle, with values as the board shows them.
+/// Returns what the solver knows about a puzzle's start, as a sentence with values as the board shows them.
 pub fn finding(game: &Game) -> String {
     let (run, index) = (game.position_after(0).run.as_ref(), SceneIndex::new());
     let start = Moment::new(run, &index);
     game.sentence(&|key, value| start.value_label(key, value))
 }
 
-impl Table<'_> {
-    /// The records of the last move.
-    fn news(&self) -> &[Record] {
+impl Context<'_> {
+    /// The trace records that the last move added.
+    fn new_records(&self) -> &[Record] {
         let before = self.game.position_after(self.played.saturating_sub(1));
         &self.moment.run.records()[before.run.happened()..self.moment.happened]
     }
 
-    /// The message that a record sent, if it is drawn.
+    /// Returns the message that a record sent, if it is drawn.
     fn flight(&self, sent: Seq) -> Option<Flight> {
         flights_of(self.moment.run, self.index, &[sent], self.stage, None).pop()
     }
 
-    /// The buttons and the messages. The messages choose their places first, since they have to be on their wires.
-    fn pieces(&self, waiting: &[Flight], guides: &[people::Guide], old: &[Piece]) -> Vec<Piece> {
-        let moves = &self.game.position_after(self.played).moves;
-        let mut room = Room::on(self.stage, guides.iter().map(|(_, curve)| *curve));
-        let is_waiting = |does| waiting.iter().any(|it| Move::Deliver(it.seq) == does);
-        for piece in old {
-            if moves.contains(&piece.does) || is_waiting(piece.does) {
-                room.keep(piece.does, piece.rect);
+    /// Returns the buttons and the waiting messages. The messages are placed first, since they have to be on their wires.
+    fn pieces(&self, waiting: &[Flight], guides: &[Guide], old_pieces: &[Piece]) -> Vec<Piece> {
+        let moves = &self.position.moves;
+        let mut placer = Placer::new(self.stage, guides.iter().map(|guide| guide.curve));
+        for piece in old_pieces {
+            let is_this_piece = |flight: &Flight| Move::Deliver(flight.seq) == piece.does;
+            if moves.contains(&piece.does) || waiting.iter().any(is_this_piece) {
+                placer.remember(piece.does, piece.rect);
             }
         }
         let mut messages = Vec::new();
         for flight in waiting {
-            let does = Move::Deliver(flight.seq);
-            let is_free = moves.contains(&does);
+            let delivery = Move::Deliver(flight.seq);
+            let is_playable = moves.contains(&delivery);
             let wire = self.stage.layout.route(flight.from, flight.to);
             let wire = wire.unwrap_or(flight.curve);
-            let (card, piece) = self.message(flight, is_free || moves.is_empty());
-            let rect = room.place(does, card.rect, &room.along(&wire, card.rect));
-            let is_new = old.iter().all(|it| it.does != does);
+            let (card, piece) = self.message_piece(flight, is_playable || moves.is_empty());
+            let rect = placer.place(delivery, card.rect, &placer.spots_along(&wire, card.rect));
+            let is_new = old_pieces.iter().all(|old| old.does != delivery);
             messages.push(Piece {
-                is_free,
+                is_free: is_playable,
                 rect,
                 comes_from: is_new.then_some(wire.from),
-                shapes: card.shapes(Some(room::heading(&wire, rect.centre()))),
+                shapes: card.shapes(Some(heading(&wire, rect.centre()))),
                 ..piece
             });
         }
         let mut pieces = Vec::new();
-        for does in moves {
-            let button = MoveButton::of(*does, self, &room);
-            pieces.extend(button.map(|it| it.placed(*does, &mut room)));
+        for &action in moves {
+            let button = MoveButton::new(action, self, &placer);
+            pieces.extend(button.map(|button| button.place(action, &mut placer)));
         }
         pieces.extend(messages);
         pieces
     }
 
-    /// The messages that have arrived with the last move.
-    fn passing(&self, old: &[Piece]) -> Vec<Piece> {
-        let arrived = self.news().iter().filter(|it| it.kind == Kind::Delivered);
-        let flights = arrived.filter_map(|record| self.flight(record.cause?));
-        let passing = flights.take(PASSING_MAX).map(|flight| {
-            let (card, piece) = self.message(&flight, true);
-            let was = old.iter().find(|it| it.does == piece.does);
+    /// Returns the messages that the last move delivered.
+    fn delivered_pieces(&self, old_pieces: &[Piece]) -> Vec<Piece> {
+        let deliveries = self
+            .new_records()
+            .iter()
+            .filter(|record| record.kind == Kind::Delivered);
+        let flights = deliveries.filter_map(|record| self.flight(record.cause?));
+        let pieces = flights.take(DELIVERED_MAX).map(|flight| {
+            let (card, piece) = self.message_piece(&flight, true);
+            let old = old_pieces.iter().find(|old| old.does == piece.does);
             Piece {
                 rect: Rect::around(flight.curve.to, card.rect.w, card.rect.h),
-                comes_from: Some(was.map_or(flight.curve.from, |it| it.rect.centre())),
+                comes_from: Some(old.map_or(flight.curve.from, |old| old.rect.centre())),
                 shapes: card.shapes(None),
                 ..piece
             }
         });
-        passing.collect()
+        pieces.collect()
     }
 
-    /// The card of a message, and its piece without a place. The card says where it goes, or why it can't go yet.
-    fn message(&self, flight: &Flight, is_free: bool) -> (PieceCard, Piece) {
+    /// Returns the card of a message, and its piece without a position. The card has its route, or else why it can't go yet.
+    fn message_piece(&self, flight: &Flight, shows_route: bool) -> (PieceCard, Piece) {
         let label = labels::label(self, flight);
-        let (from, to) = (
-            self.moment.place_name(flight.from),
-            self.moment.place_name(flight.to),
-        );
-        let is_down = |it: &&Actor| it.place == flight.to && !it.up;
-        let below = match (is_free, self.stage.nodes.iter().find(is_down)) {
-            (true, _) => format!("{} → {}", card::short(from), card::short(to)),
-            (false, Some(_)) => tr!("{copy} is down", copy = card::short(to)),
-            (false, None) => {
-                tr!(context: "a message waits behind another one", "next in line").to_owned()
-            }
+        let [from, to] = [flight.from, flight.to].map(|place| self.moment.place_name(place));
+        let is_down_receiver = |node: &Actor| node.place == flight.to && !node.up;
+        let subtitle = if shows_route {
+            format!("{} → {}", short_name(from), short_name(to))
+        } else if self.stage.nodes.iter().any(is_down_receiver) {
+            tr!("{copy} is down", copy = short_name(to))
+        } else {
+            tr!(context: "a message waits behind another one", "next in line").to_owned()
         };
         let class = match flight.shape {
-            _ if !label.tone.is_empty() => label.tone.to_owned(),
+            _ if !label.class.is_empty() => label.class.to_owned(),
             _ if !flight.text.is_empty() => {
                 format!("valued {}", flight.hue.map_or("v-none", Hue::class))
             }
             ChipShape::AckCheck | ChipShape::Done => "t-ok".to_owned(),
             _ => "t-ink".to_owned(),
         };
-        let card = PieceCard::of(&label.words, &below, self.stage);
+        let card = PieceCard::new(&label.text, &subtitle, self.stage);
         let piece = Piece {
             does: Move::Deliver(flight.seq),
             is_free: false,
@@ -234,16 +238,16 @@ impl Table<'_> {
             shapes: Vec::new(),
             aria: tr!(
                 "Deliver “{message}” from {from} to {to}",
-                message = label.words
+                message = label.text
             ),
         };
         (card, piece)
     }
 
-    /// The names of some places, as in a sentence: "A, B and C".
-    fn names(&self, places: impl Iterator<Item = Place>) -> String {
+    /// Lists the names of some places, each once: "A, B and C".
+    fn list_names(&self, places: impl Iterator<Item = Place>) -> String {
         let mut names: Vec<&str> = Vec::new();
-        for name in places.map(|it| self.moment.place_name(it)) {
+        for name in places.map(|place| self.moment.place_name(place)) {
             if !names.contains(&name) {
                 names.push(name);
             }

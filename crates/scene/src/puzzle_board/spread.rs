@@ -11,20 +11,20 @@ const NARROW_WIDTH_MAX: f64 = 800.0;
 /// How far above and below their leader two followers are moved at most, in pixels.
 const FOLLOWER_OFFSET_MAX: f64 = 112.0;
 
-/// The layout of a board, from that of a run. It only differs on a small stage with one or two followers.
+/// Turns the layout of a run into that of a board. It only differs on a small stage with one or two followers.
 pub fn spread(mut layout: Layout) -> Layout {
-    let (cast, stage) = (layout.cast, layout.stage);
+    let (spec, stage) = (layout.cast, layout.stage);
     let is_leader_with_followers =
-        cast.regions <= 1 && cast.extras == 0 && !cast.is_chain && !cast.is_leaderless;
+        spec.regions <= 1 && spec.extras == 0 && !spec.is_chain && !spec.is_leaderless;
     let is_portrait = stage.w < 1.25 * stage.h;
     let is_wide = !is_portrait && stage.w > NARROW_WIDTH_MAX;
-    if !is_leader_with_followers || cast.clients > 2 || is_wide {
+    if !is_leader_with_followers || spec.clients > 2 || is_wide {
         return layout;
     }
     // In portrait, the first client is above the replicas and the second one below, so they limit the free height.
-    let client_area = |number: usize| {
-        let client = layout.people.get(number).filter(|_| is_portrait);
-        client.map(|client| client.screen.joined(client.body))
+    let client_area = |index: usize| {
+        let client = layout.people.get(index)?;
+        is_portrait.then(|| client.screen.joined(client.body))
     };
     let top = client_area(0).map_or(0.0, Rect::bottom);
     let bottom = client_area(1).map_or(stage.h, |area| area.y);
@@ -56,8 +56,9 @@ fn move_follower_to_edge(layout: &mut Layout, bottom: f64) {
 fn move_followers_apart(layout: &mut Layout, top: f64, bottom: f64) {
     let leader = layout.nodes[0].body;
     let leader_y = leader.centre().y;
-    let room = (leader_y - top).min(bottom - leader_y) - 0.5 * leader.h - 2.2 * layout.sizes.line;
-    let offset = room.min(FOLLOWER_OFFSET_MAX);
+    let offset_max =
+        (leader_y - top).min(bottom - leader_y) - 0.5 * leader.h - 2.2 * layout.sizes.line;
+    let offset = offset_max.min(FOLLOWER_OFFSET_MAX);
     for (follower, direction) in layout.nodes[1..].iter_mut().zip([-1.0, 1.0]) {
         let shift = leader_y + direction * offset - follower.body.centre().y;
         // A move towards the leader would shorten the wire.

@@ -1,4 +1,4 @@
-//! What a reader has to know beside the figures: what they assume, and the most important warnings.
+//! The caveats of surveys (statistics over many runs): what their numbers assume, and the most important warnings.
 
 use narration::quantity::listed;
 use replication::survey::Survey;
@@ -11,13 +11,16 @@ use super::{Cell, RowGroup, SurveyRow};
 /// With more warnings than this, people read none.
 const WARNINGS_MAX: usize = 3;
 
-/// The assumptions of these surveys, as rows for their table. `None` if they have none.
+/// Returns the assumptions of these surveys as rows for their table, with a column for each survey. `None` if they have none.
 pub fn assumptions(surveys: &[&Survey]) -> Option<RowGroup> {
     let mut rows: Vec<SurveyRow> = Vec::new();
     for (column, survey) in surveys.iter().enumerate() {
         for assumption in survey.assumptions() {
-            let row = match rows.iter().position(|row| row.id.0 == assumption.subject) {
-                Some(known) => &mut rows[known],
+            let row = match rows
+                .iter()
+                .position(|row| row.label() == assumption.subject)
+            {
+                Some(index) => &mut rows[index],
                 None => rows.push_mut(SurveyRow {
                     pointer: Some(assumption.pointer),
                     ..SurveyRow::new(assumption.subject, vec![Cell::default(); surveys.len()])
@@ -34,37 +37,38 @@ pub fn assumptions(surveys: &[&Survey]) -> Option<RowGroup> {
     })
 }
 
-/// The most important warnings about these surveys: one for each kind, and at most three. A message that does not hold for
-/// all surveys begins with the `names` of those that it is about.
+/// Returns the most important warnings about these surveys: one for each kind, and at most three. A message that does not hold
+/// for all surveys begins with the `names` of those that it is about.
 pub fn warnings(surveys: &[&Survey], names: &[String]) -> Vec<Warning> {
-    let mut all: Vec<(Warning, Vec<&String>)> = Vec::new();
+    // Each distinct warning with the names of its surveys, sorted by kind.
+    let mut distinct: Vec<(Warning, Vec<&String>)> = Vec::new();
     for (survey, name) in surveys.iter().zip(names) {
         for warning in survey.warnings(surveys) {
-            match all.iter_mut().find(|(known, _)| *known == warning) {
-                Some((_, about)) => about.push(name),
+            match distinct.iter_mut().find(|(known, _)| *known == warning) {
+                Some((_, affected)) => affected.push(name),
                 None => {
-                    let place = all.partition_point(|(known, _)| known.kind <= warning.kind);
-                    all.insert(place, (warning, vec![name]));
+                    let index = distinct.partition_point(|(known, _)| known.kind <= warning.kind);
+                    distinct.insert(index, (warning, vec![name]));
                 }
             }
         }
     }
-    let said = |(warning, about): &(Warning, Vec<&String>)| {
-        if about.len() < surveys.len() {
+    let message_with_names = |(warning, affected): &(Warning, Vec<&String>)| {
+        if affected.len() < surveys.len() {
             tr!(
                 "{designs}: {warning}",
-                designs = listed(about),
+                designs = listed(affected),
                 warning = warning.message
             )
         } else {
             warning.message.clone()
         }
     };
-    let kinds = all.chunk_by(|one, other| one.0.kind == other.0.kind);
-    let joined = kinds.take(WARNINGS_MAX).map(|of_kind| {
-        let mut warning = of_kind[0].0.clone();
-        warning.message = sentences(&Vec::from_iter(of_kind.iter().map(said)));
+    let by_kind = distinct.chunk_by(|(a, _), (b, _)| a.kind == b.kind);
+    let merged = by_kind.take(WARNINGS_MAX).map(|same_kind| {
+        let mut warning = same_kind[0].0.clone();
+        warning.message = sentences(&Vec::from_iter(same_kind.iter().map(message_with_names)));
         warning
     });
-    joined.collect()
+    merged.collect()
 }

@@ -1,23 +1,23 @@
-//! Single results as text, with their ranges.
+//! Formats single results of a survey (statistics over many runs) as table cells, with their confidence intervals.
 
 use narration::quantity::{decimal, duration};
 use replication::survey::{Estimate, PerRun, Proportion, StalenessPoint, Survey};
 use text::language::joined;
 use text::tr;
 
-/// One result of one of the settings.
+/// One result of one design.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Cell {
-    /// "3.1 %". Empty if that is not known.
+    /// The estimate, such as "3.1 %". Empty if it is not known.
     pub value: String,
-    /// The range of the true value, with 95 % confidence: "2.9 to 3.3 %".
+    /// The 95 % confidence interval, such as "2.9 to 3.3 %".
     pub range: String,
-    /// The seed of a run that shows it.
+    /// The seed of a run that is an example of the result.
     pub seed: Option<u64>,
 }
 
 impl Cell {
-    /// A value without a range or an example.
+    /// Returns a cell without an interval or an example.
     pub(super) fn plain(value: String) -> Self {
         Cell {
             value,
@@ -26,19 +26,19 @@ impl Cell {
     }
 }
 
-/// How long after the write: "200 ms", "200 to 250 ms".
-pub(super) fn after(point: &StalenessPoint) -> String {
-    between(point.from_us, point.to_us)
+/// Formats how long after a write the reads of a point came: "200 ms", "200 to 250 ms".
+pub(super) fn read_delay(point: &StalenessPoint) -> String {
+    duration_range(point.from_us, point.to_us)
 }
 
-/// "200 to 250 ms", or "200 ms" if both are written alike.
-pub(super) fn between(from_us: u64, to_us: u64) -> String {
+/// Formats "200 to 250 ms", or "200 ms" if both ends round to the same.
+pub(super) fn duration_range(from_us: u64, to_us: u64) -> String {
     let (from, to) = (duration(from_us), duration(to_us));
     if from == to { from } else { range(&from, &to) }
 }
 
-/// How many of these reads missed a write. Unless the row already says it, also when the reads came.
-pub(super) fn missed(point: Option<StalenessPoint>, when: &str) -> Cell {
+/// Returns the cell for the share of a point's reads that missed a write. `delay` is empty if the row already names it.
+pub(super) fn stale_cell(point: Option<StalenessPoint>, delay: &str) -> Cell {
     let Some(point) = point else {
         return Cell::default();
     };
@@ -48,29 +48,28 @@ pub(super) fn missed(point: Option<StalenessPoint>, when: &str) -> Cell {
     } else {
         ""
     };
-    let range = [&range, when, outages]
-        .into_iter()
-        .filter(|it| !it.is_empty());
+    let mut notes = vec![range.as_str(), delay, outages];
+    notes.retain(|note| !note.is_empty());
     Cell {
         value,
-        range: with_commas(&range.collect::<Vec<&str>>()),
+        range: with_commas(&notes),
         seed: point.seeds.first().copied(),
     }
 }
 
-/// A part of the operations.
-pub(super) fn part((count, all): (u64, u64)) -> Cell {
-    if all == 0 {
+/// Returns the cell for a count out of a total, as a percentage without an interval.
+pub(super) fn fraction_cell((count, total): (u64, u64)) -> Cell {
+    if total == 0 {
         return Cell::default();
     }
-    let value = count as f64 / all as f64;
-    // Two significant digits.
+    let value = count as f64 / total as f64;
+    // An interval of a tenth of the value gives two significant digits.
     let (low, high) = (value, value + value / 10.0);
     Cell::plain(percent(Some(Estimate { value, low, high })).0)
 }
 
-/// How long an outage or a wait was: "at least 2 s" if some run ended too soon to tell.
-pub(super) fn lasted(runs: &PerRun, us: u64) -> String {
+/// Formats how long an outage or a wait was. It says "at least 2 s" if some run ended too soon to tell.
+pub(super) fn run_duration(runs: &PerRun, us: u64) -> String {
     if runs.is_at_least(us) {
         tr!("at least {time}", time = duration(us))
     } else {
@@ -78,7 +77,7 @@ pub(super) fn lasted(runs: &PerRun, us: u64) -> String {
     }
 }
 
-/// How often something happens.
+/// Returns the cell for how often something happens.
 pub fn share(share: &Proportion) -> Cell {
     let Some(estimate) = share.estimate() else {
         return Cell::default();
@@ -91,12 +90,12 @@ pub fn share(share: &Proportion) -> Cell {
     }
 }
 
-/// A time that was estimated in microseconds: "over 2 s" if clients had given up by then.
-pub(super) fn time(survey: &Survey, estimate: Option<Estimate>) -> Cell {
-    let patience_us = survey.premises.patience_us.unwrap_or_default();
+/// Returns the cell for a latency in microseconds. It says "over 2 s" if clients had timed out by then.
+pub(super) fn latency_cell(survey: &Survey, estimate: Option<Estimate>) -> Cell {
+    let timeout_us = survey.premises.patience_us.unwrap_or_default();
     estimate.map_or_else(Cell::default, |estimate| {
         if survey.is_given_up(estimate.value as u64) {
-            Cell::plain(tr!(context: "longer than", "over {time}", time = duration(patience_us)))
+            Cell::plain(tr!(context: "longer than", "over {time}", time = duration(timeout_us)))
         } else {
             Cell {
                 value: duration(estimate.value as u64),
@@ -107,7 +106,7 @@ pub(super) fn time(survey: &Survey, estimate: Option<Estimate>) -> Cell {
     })
 }
 
-/// "61 to 89 ms", or "61 ms or more" if there are too few values to know an upper end.
+/// Formats the interval of a time: "61 to 89 ms", or "61 ms or more" if there are too few values to know an upper end.
 fn time_range(Estimate { low, high, .. }: Estimate) -> String {
     let from = duration(low as u64);
     match high.is_finite().then(|| duration(high as u64)) {
@@ -118,59 +117,60 @@ fn time_range(Estimate { low, high, .. }: Estimate) -> String {
     }
 }
 
-/// "3.1 %", and "2.9 to 3.3 %".
+/// Formats a share and its interval: "3.1 %" and "2.9 to 3.3 %".
 pub(super) fn percent(estimate: Option<Estimate>) -> (String, String) {
     let Some(Estimate { value, low, high }) = estimate else {
         return Default::default();
     };
-    // Two significant digits, or as many as the range has.
+    // The narrower the interval, the more decimal places.
     let width = (high - low).max(1e-5);
-    let written = |share: f64| {
-        let of: u64 = match width {
-            0.1.. => 1,
-            0.01.. => 10,
-            0.001.. => 100,
-            _ => 1000,
-        };
-        let parts = (share * 100.0 * of as f64).round() as u64;
-        match of {
-            1 => format!("{parts} %"),
-            _ => format!("{} %", decimal(parts, of)),
-        }
+    let denominator: u64 = match width {
+        0.1.. => 1,
+        0.01.. => 10,
+        0.001.. => 100,
+        _ => 1000,
     };
-    (written(value), range(&written(low), &written(high)))
+    let [value, low, high] = [value, low, high].map(|share| format_percent(share, denominator));
+    (value, range(&low, &high))
 }
 
-/// A percentage that stands without its range: "22 %". It has a decimal place only if the range is narrower than one unit of the
-/// place before, or if it would otherwise read as 0 % or 100 %.
+/// Formats a percentage that is shown without its interval: "22 %". It has a decimal place only if the interval is narrower than
+/// one unit of the place before, or if it would otherwise read as 0 % or 100 %.
 pub(super) fn rounded_percent(Estimate { value, low, high }: Estimate) -> String {
-    let parts = |of: u64| (value * 100.0 * of as f64).round() as u64;
     let is_exact = value <= 0.0 || value >= 1.0;
-    let is_enough = |of: &u64| {
-        let is_last_sure_place = (high - low) * 100.0 * *of as f64 >= 1.0;
-        is_exact || is_last_sure_place && (1..100 * of).contains(&parts(*of))
+    let has_enough_digits = |&denominator: &u64| {
+        let interval_spans_last_digit = (high - low) * 100.0 * denominator as f64 >= 1.0;
+        let is_0_or_100 = !(1..100 * denominator).contains(&percent_units(value, denominator));
+        is_exact || interval_spans_last_digit && !is_0_or_100
     };
-    match [1, 10, 100, 1000]
-        .into_iter()
-        .find(is_enough)
-        .unwrap_or(10_000)
-    {
-        1 => format!("{} %", parts(1)),
-        of => format!("{} %", decimal(parts(of), of)),
+    let denominator = [1, 10, 100, 1000].into_iter().find(has_enough_digits);
+    format_percent(value, denominator.unwrap_or(10_000))
+}
+
+/// Rounds a share to units of 1/`denominator` percent.
+fn percent_units(share: f64, denominator: u64) -> u64 {
+    (share * 100.0 * denominator as f64).round() as u64
+}
+
+fn format_percent(share: f64, denominator: u64) -> String {
+    let units = percent_units(share, denominator);
+    match denominator {
+        1 => format!("{units} %"),
+        _ => format!("{} %", decimal(units, denominator)),
     }
 }
 
-/// "2.9 to 3.3 %". The unit is written only once if both have the same.
+/// Formats "2.9 to 3.3 %". The unit is written only once if both have the same.
 fn range(low: &str, high: &str) -> String {
     match (low.rsplit_once(' '), high.rsplit_once(' ')) {
-        (Some((low, unit)), Some((_, other))) if unit == other => {
+        (Some((low, unit)), Some((_, high_unit))) if unit == high_unit => {
             tr!(context: "range of numbers", "{low} to {high}")
         }
         _ => tr!(context: "range of numbers", "{low} to {high}"),
     }
 }
 
-/// The parts of one cell.
+/// Joins the parts of one cell.
 pub(super) fn with_commas<T: AsRef<str>>(parts: &[T]) -> String {
     joined(parts, &|a, b| tr!("{a}, {b}"))
 }

@@ -1,4 +1,4 @@
-//! What designs cost, as four charts: stale reads, latency, lost writes and time without service.
+//! Four charts that compare the surveys (statistics over many runs) of designs: stale reads, latency, lost writes and downtime.
 //!
 //! Each design has a plot of its own in each chart, and the plots of a chart share their scales. So no curve hides
 //! another, and none needs a legend.
@@ -7,52 +7,51 @@ use replication::survey::{Estimate, PerRun, Period, Proportion, StalenessPoint, 
 use text::language::sentences;
 use text::{msg, tr};
 
-use super::cells::{lasted, percent, time};
+use super::cells::{latency_cell, percent, read_delay, run_duration};
 use super::scale::{Linear, Logarithmic, Tick, Unit};
 use crate::shapes::geometry::path;
 
 /// How many points a curve needs. With fewer, bars are easier to read.
-const POINTS_MIN: usize = 3;
+const CURVE_POINTS_MIN: usize = 3;
 /// Where curves begin, in microseconds. Nobody reads sooner than this after hearing "done".
-const FROM_US: u64 = 1_000;
+const CURVE_START_US: u64 = 1_000;
 /// A point with a wider interval than this is not drawn. With few reads, the interval would fill the chart.
-const INTERVAL_MAX: f64 = 0.2;
+const INTERVAL_WIDTH_MAX: f64 = 0.2;
 
-/// One question about all designs. Less is always better.
+/// One metric for all designs. Less is always better.
 #[derive(Clone, Debug, PartialEq)]
 pub struct DesignChart {
-    /// "Stale reads".
-    /// It is English, and is translated where it is shown.
+    /// The title in English, such as "Stale reads". It is translated where it is shown.
     pub title: &'static str,
-    /// What exactly it shows, in a few words.
+    /// What exactly the chart shows, in a few words.
     pub subtitle: String,
     /// A plot for each design.
     pub plots: Vec<Plot>,
-    /// The horizontal scale.
+    /// The ticks of the horizontal scale.
     pub ticks: Vec<Tick>,
 }
 
 /// One design in a chart.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Plot {
-    /// Its numbers.
+    /// The design's values.
     pub readings: Vec<Reading>,
-    /// Its stale reads by the time since the write.
+    /// The design's stale reads by the time since the write.
     pub curve: Option<CurvePaths>,
 }
 
-/// A number, in words and as a bar.
+/// One value, as text and as a bar.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Reading {
-    /// What it is about: "writes".
+    /// What is measured, such as "writes".
     pub label: &'static str,
-    /// "11 ms". Empty if no run has measured it.
+    /// The value, such as "11 ms". Empty if no run has measured it.
     pub value: String,
-    /// Its confidence interval if it is a share, and its 99th percentile if it is a median.
+    /// The confidence interval of a share, or the 99th percentile beside a median.
     pub note: String,
     /// The value on the chart's scale.
     pub bar: Option<IntervalBar>,
-    /// The 99th percentile on that scale.
+    /// The 99th percentile on the chart's scale.
     pub tail: Option<IntervalBar>,
 }
 
@@ -63,103 +62,103 @@ pub struct IntervalBar {
     pub end: f64,
     /// The lower end of the interval.
     pub low: f64,
-    /// Its upper end, or the end of the scale.
+    /// The upper end of the interval, or the end of the scale.
     pub high: f64,
 }
 
-/// Paths in a square of 100 by 100.
+/// A curve of stale reads, as SVG paths in a square of 100 by 100.
 #[derive(Clone, Debug, PartialEq)]
 pub struct CurvePaths {
     /// The share of reads that miss the write.
     pub line: String,
-    /// Its 95 % confidence interval.
+    /// The band of the line's 95 % confidence interval.
     pub band: String,
-    /// The share at the top of the square: "100 %".
+    /// The label at the top of the vertical scale, such as "100 %".
     pub top: String,
-    /// The curve in words.
+    /// A description of the curve, for those who can't see it.
     pub words: String,
 }
 
-/// The charts for these surveys. If nothing fails, "0 %" would look like a promise, so the last two may be left out.
+/// Returns the charts for these surveys. If nothing fails, "0 %" would look like a guarantee, so the last two may be left out.
 pub fn charts(surveys: &[&Survey]) -> Vec<DesignChart> {
-    let any = |holds: fn(&Survey) -> bool| surveys.iter().any(|survey| holds(survey));
-    let fails = any(Survey::has_faults);
-
+    let any = |test: fn(&Survey) -> bool| surveys.iter().any(|survey| test(survey));
+    let has_faults = any(Survey::has_faults);
     let mut charts = vec![
-        stale_by_time(surveys, fails).unwrap_or_else(|| stale(surveys)),
-        latency(surveys, fails),
+        staleness_curves(surveys, has_faults).unwrap_or_else(|| staleness_bars(surveys)),
+        latency_bars(surveys, has_faults),
     ];
-    if fails || any(|it| it.lost_writes.some.hits + it.dropped.hits > 0) {
-        charts.push(lost(surveys));
+    if has_faults || any(|survey| survey.lost_writes.some.hits + survey.dropped.hits > 0) {
+        charts.push(lost_write_bars(surveys));
     }
-    if fails || any(|it| it.outage_us.some.hits > 0) {
-        charts.push(outage(surveys));
+    if has_faults || any(|survey| survey.outage_us.some.hits > 0) {
+        charts.push(outage_bars(surveys));
     }
     charts
 }
 
-/// `None` if the reads come at too few different times for a curve.
-fn stale_by_time(surveys: &[&Survey], fails: bool) -> Option<DesignChart> {
+/// Plots stale reads over the time since the write. Returns `None` if the reads come at too few different times for a curve.
+fn staleness_curves(surveys: &[&Survey], has_faults: bool) -> Option<DesignChart> {
     let points = |survey: &&Survey| {
         let mut points = survey.seen(Period::Usual).any_reads.curve();
-        points.retain(|point| middle_us(point) >= FROM_US);
+        points.retain(|point| middle_us(point) >= CURVE_START_US);
         points
     };
-    let mut lines: Vec<_> = surveys.iter().map(points).collect();
+    let mut curves: Vec<_> = surveys.iter().map(points).collect();
     let has_runs = surveys.iter().any(|survey| survey.ended.whole > 0);
-    if has_runs && lines.iter().all(|line| line.len() < POINTS_MIN) {
+    if has_runs && curves.iter().all(|curve| curve.len() < CURVE_POINTS_MIN) {
         return None;
     }
     // The scale has room for the points that are still too uncertain, so it stays while the curves fill in.
-    let all = || lines.iter().flatten();
-    let from_us = all().map(|point| point.from_us).min().unwrap_or(FROM_US);
-    let to_us = all().map(middle_us).max().unwrap_or(1_000 * FROM_US);
-    let x = Logarithmic::between(10_u64.pow(from_us.max(FROM_US).ilog10()), to_us);
-    for line in &mut lines {
-        line.retain(|point| point.share.high - point.share.low <= INTERVAL_MAX);
+    let all = || curves.iter().flatten();
+    let from_us = all()
+        .map(|point| point.from_us)
+        .min()
+        .unwrap_or(CURVE_START_US);
+    let to_us = all().map(middle_us).max().unwrap_or(1_000 * CURVE_START_US);
+    let x = Logarithmic::between(10_u64.pow(from_us.max(CURVE_START_US).ilog10()), to_us);
+    for curve in &mut curves {
+        curve.retain(|point| point.share.high - point.share.low <= INTERVAL_WIDTH_MAX);
     }
-    let shares = lines.iter().flatten().map(|point| point.share.high);
-    let y = Linear::around(Unit::Share, shares);
-    let plots = surveys.iter().zip(&lines).map(|(survey, line)| Plot {
-        readings: vec![share(tr!("all reads"), survey.seen(Period::Usual).stale).reading],
-        curve: Some(curve(line, &x, &y)),
+    let shares = curves.iter().flatten().map(|point| point.share.high);
+    let y = Linear::covering(Unit::Share, shares);
+    let plots = surveys.iter().zip(&curves).map(|(survey, curve)| Plot {
+        readings: vec![share_reading(tr!("all reads"), survey.seen(Period::Usual).stale).reading],
+        curve: Some(curve_paths(curve, &x, &y)),
     });
     Some(DesignChart {
         title: msg!("Stale reads"),
-        subtitle: until(tr!("by the time since the write"), fails),
+        subtitle: until_fault(tr!("by the time since the write"), has_faults),
         plots: plots.collect(),
         ticks: x.ticks(),
     })
 }
 
-fn curve(line: &[StalenessPoint], x: &Logarithmic, y: &Linear) -> CurvePaths {
-    let places = |of: fn(Estimate) -> f64| {
-        let place = |point: &StalenessPoint| {
-            path(
-                "# #",
-                &[x.at(middle_us(point)), 100.0 - y.at(of(point.share))],
-            )
+fn curve_paths(points: &[StalenessPoint], x: &Logarithmic, y: &Linear) -> CurvePaths {
+    let vertices = |pick: fn(Estimate) -> f64| {
+        let vertex = |point: &StalenessPoint| {
+            let y = 100.0 - y.position(pick(point.share));
+            path("# #", &[x.position(middle_us(point)), y])
         };
-        line.iter().map(place).collect::<Vec<_>>()
+        points.iter().map(vertex).collect::<Vec<_>>()
     };
-    let through = |places: &[String]| match places {
+    let polyline = |vertices: &[String]| match vertices {
         [] => String::new(),
-        _ => format!("M{}", places.join("L")),
+        _ => format!("M{}", vertices.join("L")),
     };
-    let mut band = places(|share| share.high);
-    band.extend(places(|share| share.low).into_iter().rev());
-    let told = line.iter().step_by(line.len() / 5 + 1).map(|point| {
+    let mut band = vertices(|share| share.high);
+    band.extend(vertices(|share| share.low).into_iter().rev());
+    let samples = points.iter().step_by(points.len() / 5 + 1).map(|point| {
         let (missed, interval) = percent(Some(point.share));
-        let after = super::after(point);
+        let after = read_delay(point);
         tr!("After {after}, {missed} of reads miss the write ({interval}).")
     });
     CurvePaths {
-        line: through(&places(|share| share.value)),
-        band: through(&band),
+        line: polyline(&vertices(|share| share.value)),
+        band: polyline(&band),
         top: y.label(100.0),
-        words: match line {
+        words: match points {
             [] => tr!("There are too few reads for a curve.").to_owned(),
-            _ => sentences(&told.collect::<Vec<_>>()),
+            _ => sentences(&samples.collect::<Vec<_>>()),
         },
     }
 }
@@ -170,129 +169,109 @@ fn middle_us(point: &StalenessPoint) -> u64 {
     (from * to).sqrt().max(1.0) as u64
 }
 
-fn stale(surveys: &[&Survey]) -> DesignChart {
+fn staleness_bars(surveys: &[&Survey]) -> DesignChart {
     let subtitle = tr!("reads that miss a write after “done”").to_owned();
-    bars(
-        msg!("Stale reads"),
-        subtitle,
-        Unit::Share,
-        surveys,
-        &|survey| {
-            vec![
-                share(tr!("anybody’s write"), &survey.stale),
-                share(tr!("their own write"), &survey.missed_own),
-            ]
-        },
-    )
+    let title = msg!("Stale reads");
+    bar_chart(title, subtitle, Unit::Share, surveys, &|survey| {
+        vec![
+            share_reading(tr!("anybody’s write"), &survey.stale),
+            share_reading(tr!("their own write"), &survey.missed_own),
+        ]
+    })
 }
 
-fn latency(surveys: &[&Survey], fails: bool) -> DesignChart {
+fn latency_bars(surveys: &[&Survey], has_faults: bool) -> DesignChart {
     // The median of all regions together can be a time that no client sees.
     let subtitle = if surveys.iter().any(|survey| !survey.regions.is_empty()) {
         tr!("median and p99 in the slowest region")
     } else {
         tr!("median and p99")
     };
-    let subtitle = until(subtitle, fails);
-    bars(
-        msg!("Latency"),
-        subtitle,
-        Unit::Microseconds,
-        surveys,
-        &|survey| {
-            let timed = |label, timed| {
-                let words = |estimate| time(survey, Some(estimate)).value;
-                median(label, slowest(survey, timed), &words)
-            };
-            vec![
-                timed(tr!(context: "plural noun", "writes"), Timed::Writes),
-                timed(tr!(context: "plural noun", "reads"), Timed::Reads),
-            ]
-        },
-    )
+    let (title, subtitle) = (msg!("Latency"), until_fault(subtitle, has_faults));
+    bar_chart(title, subtitle, Unit::Microseconds, surveys, &|survey| {
+        let format = |estimate| latency_cell(survey, Some(estimate)).value;
+        let reading = |label, timed| median_reading(label, slowest_latency(survey, timed), &format);
+        vec![
+            reading(tr!(context: "plural noun", "writes"), Timed::Writes),
+            reading(tr!(context: "plural noun", "reads"), Timed::Reads),
+        ]
+    })
 }
 
-/// The median and the 99th percentile in the region with the highest median.
-pub(super) fn slowest(survey: &Survey, timed: Timed) -> [Option<Estimate>; 2] {
+/// Returns the median latency and the 99th percentile in the region with the highest median.
+pub(super) fn slowest_latency(survey: &Survey, timed: Timed) -> [Option<Estimate>; 2] {
     let regions = Survey::regions_of(&[survey]).into_iter();
-    let all = regions.map(|region| survey.latency(timed, region));
-    let all = all.map(|it| [0.5, 0.99].map(|rank| it.quantile(rank)));
-    let slowest = all.max_by_key(|[median, _]| median.map(|it| it.value as u64));
+    let latencies = regions.map(|region| survey.latency(timed, region));
+    let quantiles = latencies.map(|latency| [0.5, 0.99].map(|rank| latency.quantile(rank)));
+    let slowest = quantiles.max_by_key(|[median, _]| median.map(|median| median.value as u64));
     slowest.unwrap_or_default()
 }
 
-fn lost(surveys: &[&Survey]) -> DesignChart {
+fn lost_write_bars(surveys: &[&Survey]) -> DesignChart {
     let subtitle = tr!("after the client heard “done”").to_owned();
-    bars(
-        msg!("Writes lost"),
-        subtitle,
-        Unit::Share,
-        surveys,
-        &|survey| {
-            let mut all = vec![share(
-                tr!("runs with a loss by failure"),
-                &survey.lost_writes.some,
-            )];
-            if survey.dropped.hits > 0 {
-                all.push(share(tr!("writes lost in conflicts"), &survey.dropped));
-            }
-            all
-        },
-    )
+    let title = msg!("Writes lost");
+    bar_chart(title, subtitle, Unit::Share, surveys, &|survey| {
+        let (lost, dropped) = (&survey.lost_writes.some, &survey.dropped);
+        let mut readings = vec![share_reading(tr!("runs with a loss by failure"), lost)];
+        if dropped.hits > 0 {
+            readings.push(share_reading(tr!("writes lost in conflicts"), dropped));
+        }
+        readings
+    })
 }
 
-fn outage(surveys: &[&Survey]) -> DesignChart {
+fn outage_bars(surveys: &[&Survey]) -> DesignChart {
     let subtitle = tr!("longest in a run: median and p99").to_owned();
     let title = msg!("Time without service");
-    bars(title, subtitle, Unit::Microseconds, surveys, &|survey| {
-        let who = if survey.premises.client_regions > 1 {
+    bar_chart(title, subtitle, Unit::Microseconds, surveys, &|survey| {
+        let label = if survey.premises.client_regions > 1 {
             tr!("outage in a region")
         } else {
             tr!("write outage")
         };
         vec![
-            per_run(who, &survey.longest_outage_us),
-            per_run(tr!("a client’s wait"), &survey.longest_wait_us),
+            per_run_reading(label, &survey.longest_outage_us),
+            per_run_reading(tr!("a client’s wait"), &survey.longest_wait_us),
         ]
     })
 }
 
 /// A reading whose scale is not known yet.
-struct Measured {
+struct Unscaled {
     reading: Reading,
     value: Option<Estimate>,
     tail: Option<Estimate>,
 }
 
-fn share(label: &'static str, of: &Proportion) -> Measured {
-    let (value, note) = percent(of.estimate());
-    Measured {
+fn share_reading(label: &'static str, share: &Proportion) -> Unscaled {
+    let (value, note) = percent(share.estimate());
+    Unscaled {
         reading: Reading {
             label,
             value,
             note,
             ..Reading::default()
         },
-        value: of.estimate(),
+        value: share.estimate(),
         tail: None,
     }
 }
 
-fn median(
+fn median_reading(
     label: &'static str,
     [value, tail]: [Option<Estimate>; 2],
-    words: &dyn Fn(Estimate) -> String,
-) -> Measured {
-    let [said, p99] = [value, tail].map(|it| it.map(words).unwrap_or_default());
-    Measured {
+    format: &dyn Fn(Estimate) -> String,
+) -> Unscaled {
+    let [median, p99] = [value, tail].map(|estimate| estimate.map(format).unwrap_or_default());
+    Unscaled {
         reading: Reading {
             label,
-            note: if p99 == said {
+            note: if p99 == median {
                 String::new()
             } else {
                 format!("p99 {p99}")
             },
-            value: said,
+            value: median,
             ..Reading::default()
         },
         value,
@@ -300,51 +279,56 @@ fn median(
     }
 }
 
-fn per_run(label: &'static str, runs: &PerRun) -> Measured {
+fn per_run_reading(label: &'static str, runs: &PerRun) -> Unscaled {
     // A quantile is the middle of its bucket, which may be above the largest value.
-    let most = runs.worst.map_or(0.0, |worst| worst.value as f64);
+    let largest = runs.worst.map_or(0.0, |worst| worst.value as f64);
     let quantile = |rank| {
         let estimate = runs.quantile(rank)?;
-        let [value, low] = [estimate.value, estimate.low].map(|us| us.min(most));
+        let [value, low] = [estimate.value, estimate.low].map(|us| us.min(largest));
         Some(Estimate {
             value,
             low,
             ..estimate
         })
     };
-    let words = |estimate: Estimate| match estimate.value as u64 {
+    let format = |estimate: Estimate| match estimate.value as u64 {
         0 => tr!(context: "no outage or loss", "none").to_owned(),
-        us => lasted(runs, us),
+        us => run_duration(runs, us),
     };
-    median(label, [0.5, 0.99].map(quantile), &words)
+    median_reading(label, [0.5, 0.99].map(quantile), &format)
 }
 
-fn bars(
+fn bar_chart(
     title: &'static str,
     subtitle: String,
     unit: Unit,
     surveys: &[&Survey],
-    measure: &dyn Fn(&Survey) -> Vec<Measured>,
+    measure: &dyn Fn(&Survey) -> Vec<Unscaled>,
 ) -> DesignChart {
-    let all: Vec<_> = surveys.iter().map(|survey| measure(survey)).collect();
+    let readings: Vec<_> = surveys.iter().map(|survey| measure(survey)).collect();
     // The interval of a 99th percentile can be so wide that it would leave no room for the bars. So it may run off the scale.
-    let ends = all.iter().flatten().flat_map(|it| {
-        let high = it.value.map(|it| it.high).filter(|high| high.is_finite());
-        [high, it.tail.or(it.value).map(|it| it.value)]
-    });
-    let scale = Linear::around(unit, ends.flatten());
+    let bar_ends = readings
+        .iter()
+        .flatten()
+        .flat_map(|Unscaled { value, tail, .. }| {
+            let high = value
+                .map(|value| value.high)
+                .filter(|high| high.is_finite());
+            [high, tail.or(*value).map(|largest| largest.value)]
+        });
+    let scale = Linear::covering(unit, bar_ends.flatten());
     let bar = |estimate: Estimate| IntervalBar {
-        end: scale.at(estimate.value),
-        low: scale.at(estimate.low),
-        high: scale.at(estimate.high),
+        end: scale.position(estimate.value),
+        low: scale.position(estimate.low),
+        high: scale.position(estimate.high),
     };
-    let reading = |measured: Measured| Reading {
-        bar: measured.value.map(bar),
-        tail: measured.tail.map(bar),
-        ..measured.reading
+    let reading = |unscaled: Unscaled| Reading {
+        bar: unscaled.value.map(bar),
+        tail: unscaled.tail.map(bar),
+        ..unscaled.reading
     };
-    let plots = all.into_iter().map(|measured| Plot {
-        readings: measured.into_iter().map(reading).collect(),
+    let plots = readings.into_iter().map(|unscaled| Plot {
+        readings: unscaled.into_iter().map(reading).collect(),
         curve: None,
     });
     DesignChart {
@@ -355,9 +339,9 @@ fn bars(
     }
 }
 
-/// A subtitle, which says that the chart ends at the first fault if there is one.
-fn until(subtitle: &str, fails: bool) -> String {
-    if fails {
+/// Adds to a subtitle that the chart ends at the first fault, if there is one.
+fn until_fault(subtitle: &str, has_faults: bool) -> String {
+    if has_faults {
         tr!("{subtitle}, until something fails")
     } else {
         subtitle.to_owned()

@@ -1,4 +1,6 @@
-//! The settings that results depend on most, in words. Designs may differ in more than the reader has chosen.
+//! The rows "What is compared" of the table of surveys (statistics over many runs): the main settings of each design, as text.
+//!
+//! Designs may differ in more than the reader has chosen.
 
 use narration::phrases::settings::{ack_name, quorum_scope_words, reads_name};
 use narration::quantity::{decimal, duration};
@@ -14,25 +16,28 @@ use super::{Cell, RowGroup, SurveyRow};
 /// The title of these rows. They are known before any run is made.
 pub const DESIGNS: &str = msg!("What is compared");
 
-/// The parts of a cell. Commas stand between them.
-type Words = fn(&Scenario, &Survey) -> Vec<String>;
+/// Returns the parts of a cell, which are then joined with commas.
+type Describe = fn(&Scenario, &Survey) -> Vec<String>;
 
-const ROWS: [(&str, Words); 6] = [
-    (msg!("Replicas"), replicas),
-    (msg!("“Done” waits for"), done),
-    (msg!("Reads go to"), reads),
-    (msg!("Lag"), lag),
-    (msg!("Random clients"), clients),
-    (msg!("Each run"), run),
+const ROWS: [(&str, Describe); 6] = [
+    (msg!("Replicas"), describe_replicas),
+    (msg!("“Done” waits for"), describe_acknowledgement),
+    (msg!("Reads go to"), |scenario, _| {
+        vec![reads_go_to(scenario)]
+    }),
+    (msg!("Lag"), describe_lag),
+    (msg!("Random clients"), describe_load),
+    (msg!("Each run"), describe_run),
 ];
 
-/// The rows for these designs, each with its survey.
+/// Returns the rows for these designs, each with its survey.
 pub fn designs(designs: &[(&Scenario, &Survey)]) -> RowGroup {
-    let rows = ROWS.iter().map(|(name, words)| {
-        let cells = designs
+    let rows = ROWS.iter().map(|(label, describe)| {
+        let parts = designs
             .iter()
-            .map(|(scenario, survey)| Cell::plain(with_commas(&words(scenario, survey))));
-        SurveyRow::new(name, cells.collect())
+            .map(|(scenario, survey)| describe(scenario, survey));
+        let cells = parts.map(|parts| Cell::plain(with_commas(&parts)));
+        SurveyRow::new(label, cells.collect())
     });
     RowGroup {
         has_times: false,
@@ -41,36 +46,25 @@ pub fn designs(designs: &[(&Scenario, &Survey)]) -> RowGroup {
     }
 }
 
-fn replicas(
-    Scenario {
-        structure, names, ..
-    }: &Scenario,
-    _: &Survey,
-) -> Vec<String> {
+fn describe_replicas(scenario: &Scenario, _: &Survey) -> Vec<String> {
+    let structure = &scenario.structure;
     if structure.regions < 2 {
-        let per_key = structure.copies < structure.nodes;
-        let per_key = per_key.then(|| tr!("{copies} for each key", copies = structure.copies));
-        return [structure.nodes.to_string()]
-            .into_iter()
-            .chain(per_key)
-            .collect();
+        let mut parts = vec![structure.nodes.to_string()];
+        if structure.copies < structure.nodes {
+            parts.push(tr!("{copies} for each key", copies = structure.copies));
+        }
+        return parts;
     }
-    let regions = names.regions.iter().zip(0..).map(|(written, region)| {
-        let is_there = |node: &u8| structure.region_of(Place::Node(NodeId(*node))).0 == region;
-        let replicas = (0..structure.nodes).filter(is_there).count();
-tr!(context: "a number of replicas in a region", "{replicas} in {region}", region = name(written))
+    let regions = scenario.names.regions.iter().zip(0..).map(|(region_name, region)| {
+        let is_in_region = |node: &u8| structure.region_of(Place::Node(NodeId(*node))).0 == region;
+        let replicas = (0..structure.nodes).filter(is_in_region).count();
+        tr!(context: "a number of replicas in a region", "{replicas} in {region}", region = name(region_name))
     });
     regions.collect()
 }
 
-fn done(
-    scenario @ Scenario {
-        structure,
-        settings,
-        ..
-    }: &Scenario,
-    _: &Survey,
-) -> Vec<String> {
+fn describe_acknowledgement(scenario: &Scenario, _: &Survey) -> Vec<String> {
+    let (structure, settings) = (&scenario.structure, &scenario.settings);
     vec![match structure.kind {
         _ if scenario.is_chain() => tr!("the tail of the chain").to_owned(),
         ProtocolKind::SingleLeader => ack_name(settings.ack),
@@ -80,18 +74,9 @@ fn done(
     }]
 }
 
-fn reads(scenario: &Scenario, _: &Survey) -> Vec<String> {
-    vec![reads_go_to(scenario)]
-}
-
-/// Where the settings send reads: "the leader".
-pub fn reads_go_to(
-    Scenario {
-        structure,
-        settings,
-        ..
-    }: &Scenario,
-) -> String {
+/// Describes where the settings send reads, such as "the leader".
+pub fn reads_go_to(scenario: &Scenario) -> String {
+    let (structure, settings) = (&scenario.structure, &scenario.settings);
     let copies = reads_name(settings.reads);
     let budget_us = settings.paths.first().and_then(|path| path.max_us);
     match (structure.kind, settings.reads, budget_us) {
@@ -110,18 +95,16 @@ pub fn reads_go_to(
     }
 }
 
-fn lag(scenario: &Scenario, Survey { premises, .. }: &Survey) -> Vec<String> {
-    let Some(lag_us) = premises.lag_us else {
+fn describe_lag(scenario: &Scenario, survey: &Survey) -> Vec<String> {
+    let Some(lag_us) = survey.premises.lag_us else {
         return Vec::new();
     };
-    let mut words = vec![duration(lag_us)];
-    words.extend(
-        premises
-            .spikes_us
-            .map(|[to_us, _]| tr!("at times {lag}", lag = duration(to_us))),
-    );
+    let mut parts = vec![duration(lag_us)];
+    if let Some([spike_us, _]) = survey.premises.spikes_us {
+        parts.push(tr!("at times {lag}", lag = duration(spike_us)));
+    }
     let split = &scenario.document["network"]["lag_split"];
-    for (place, name) in [
+    for (field, phase) in [
         ("unsent", tr!(context: "where the lag is", "before sending")),
         ("on_wire", tr!(context: "where the lag is", "on the way")),
         (
@@ -129,60 +112,51 @@ fn lag(scenario: &Scenario, Survey { premises, .. }: &Survey) -> Vec<String> {
             tr!(context: "where the lag is", "before applying"),
         ),
     ] {
-        words.extend((split[place].as_f64() > Some(0.0)).then(|| name.to_owned()));
+        parts.extend((split[field].as_f64() > Some(0.0)).then(|| phase.to_owned()));
     }
-    words
+    parts
 }
 
-fn clients(scenario: &Scenario, survey: &Survey) -> Vec<String> {
-    let premises = &survey.premises;
+fn describe_load(scenario: &Scenario, survey: &Survey) -> Vec<String> {
     let rates = scenario.settings.rates.iter();
-    let per_s: f64 = rates.map(|rates| rates.writes_per_s).sum();
-    let writes = decimal((per_s * 100.0).round() as u64, 100);
+    let writes_per_s: f64 = rates.map(|rates| rates.writes_per_s).sum();
+    let writes = decimal((writes_per_s * 100.0).round() as u64, 100);
     let writes = match survey.slowed_writes_per_s() {
         Some(made) => tr!("only {made} of {writes} planned"),
         None => writes,
     };
-    let keys = premises.written_keys;
-    let load = trn!(
+    let keys = survey.premises.written_keys;
+    let mut load = trn!(
         keys,
         "{writes} writes/s to {keys} key",
         "{writes} writes/s to {keys} keys"
     );
-    Vec::from_iter((per_s > 0.0).then(|| {
-        if keys > 1 {
-            tr!("{load}; a client reads all its keys at once")
-        } else {
-            load
-        }
-    }))
+    if keys > 1 {
+        load = tr!("{load}; a client reads all its keys at once");
+    }
+    Vec::from_iter((writes_per_s > 0.0).then_some(load))
 }
 
-fn run(scenario: &Scenario, Survey { premises, .. }: &Survey) -> Vec<String> {
-    let mut words = vec![duration(scenario.limits.time.0)];
-    let crash = scenario.script.iter().find_map(|entry| match entry.does {
-        Intervention::Crash { within_us: 0, .. } => Some((true, entry)),
-        Intervention::Crash { .. } => Some((false, entry)),
-        _ => None,
-    });
-    if let Some((is_exact, entry)) = crash {
-        let time = duration(entry.at.0);
-        words.push(if is_exact {
-            tr!("crash at {time}")
-        } else {
-            tr!("crash after {time}")
+/// Describes how long a run is, and its first crash, cut and healing.
+fn describe_run(scenario: &Scenario, survey: &Survey) -> Vec<String> {
+    let mut parts = vec![duration(scenario.limits.time.0)];
+    let first =
+        |test: fn(&Intervention) -> bool| scenario.script.iter().find(|entry| test(&entry.does));
+    if let Some(crash) = first(|does| matches!(does, Intervention::Crash { .. })) {
+        let time = duration(crash.at.0);
+        parts.push(match crash.does {
+            Intervention::Crash { within_us: 0, .. } => tr!("crash at {time}"),
+            _ => tr!("crash after {time}"),
         });
         // Some systems notice a crash sooner than silence.
-        let failover_us = premises.silence_us.and(scenario.patience_us(entry));
-        words.extend(failover_us.map(|us| tr!("failover after {time}", time = duration(us))));
+        let failover_us = survey.premises.silence_us.and(scenario.patience_us(crash));
+        parts.extend(failover_us.map(|us| tr!("failover after {time}", time = duration(us))));
     }
-    let when = |is_it: fn(&Intervention) -> bool| {
-        let entry = scenario.script.iter().find(|entry| is_it(&entry.does))?;
-        Some(duration(entry.at.0))
-    };
-    let cut = when(|does| matches!(does, Intervention::Cut { .. }));
-    let healed = when(|does| matches!(does, Intervention::Heal { .. }));
-    words.extend(cut.map(|at| tr!(context: "the network", "cut at {at}")));
-    words.extend(healed.map(|at| tr!(context: "the network", "healed at {at}")));
-    words
+    if let Some(cut) = first(|does| matches!(does, Intervention::Cut { .. })) {
+        parts.push(tr!(context: "the network", "cut at {at}", at = duration(cut.at.0)));
+    }
+    if let Some(heal) = first(|does| matches!(does, Intervention::Heal { .. })) {
+        parts.push(tr!(context: "the network", "healed at {at}", at = duration(heal.at.0)));
+    }
+    parts
 }

@@ -1,14 +1,14 @@
-//! Designs at a glance: one number for each design and each question, and what these numbers say together.
+//! The scoreboard of surveys (statistics over many runs): five numbers for each design that is compared, and a headline about them.
 
 use narration::quantity::duration;
 use replication::promise::Promise;
 use replication::survey::{Period, Proportion, Survey, Timed};
 use text::{msg, tr, trn};
 
-use super::cells::{rounded_percent, time};
-use super::charts::slowest;
+use super::cells::{latency_cell, rounded_percent};
+use super::charts::slowest_latency;
 
-/// The questions. Less is always better.
+/// The titles of the columns. Less is always better.
 pub const SCORES: [&str; 5] = [
     msg!("Stale reads"),
     msg!("A write takes"),
@@ -17,55 +17,61 @@ pub const SCORES: [&str; 5] = [
     msg!("No writes for"),
 ];
 
-/// With fewer runs than this, "none" gets no tick and there is no verdict. So many runs without harm show that it comes in
-/// fewer than one run in ten, with a confidence of 95 %.
+/// With fewer runs than this, no score says "none", and the headline has no verdict. This many runs without a problem show that it
+/// occurs in fewer than one run in ten, with a confidence of 95 %.
 const RUNS_MIN: u64 = 30;
 
-/// All designs.
+/// The scores of all designs.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Scoreboard {
     /// What the runs have shown. It says nothing about runs that were not made.
     pub headline: String,
-    /// What the best design pays for it. Empty if its writes are not certainly slower.
+    /// A sentence about the write latency that the fastest safe design pays. Empty unless its writes are significantly slower.
     pub price: String,
     /// A row for each design.
     pub rows: Vec<ScoreRow>,
 }
 
-/// One design.
+/// The scores of one design.
 #[derive(Clone, Debug, PartialEq)]
 pub struct ScoreRow {
-    /// Its answer to each of [`SCORES`].
+    /// A score for each of [`SCORES`].
     pub scores: [Score; SCORES.len()],
-    /// The seed of a run with the worst kind of harm, and the promise that this breaks. An outage breaks none.
+    /// The seed of a run with the worst kind of problem, and the guarantee that it breaks. An outage breaks none.
     pub worst: Option<(u64, Option<Promise>)>,
 }
 
-/// One number.
+/// One cell of the scoreboard.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Score {
-    /// "22 %". Empty if no run has measured it.
+    /// The value, such as "22 %". Empty if no run has measured it.
     pub value: String,
-    /// What belongs to it: "of runs".
+    /// The text after the value, such as "of runs".
     pub note: String,
-    /// Whether it was looked for and did not happen.
+    /// Whether the problem was looked for, and did not occur.
     pub is_none: bool,
-    /// The length of its bar, in percent of the longest one for this question.
+    /// The length of the bar, in percent of the longest one in its column.
     pub bar: f64,
 }
 
-/// The scoreboard of these surveys, which have these names. `unsure` has the promises of each that get no tick.
+/// Returns the scoreboard of these surveys, which have these names. For each, `unsure` has the promises that no run has broken, but
+/// that the real system can break.
 pub fn scoreboard(surveys: &[&Survey], names: &[&str], unsure: &[Vec<Promise>]) -> Scoreboard {
-    let row = |survey: &&Survey| ScoreRow {
-        scores: [stale, write, lost, overwritten, outage].map(|score| {
-            let score = score(survey);
+    let row = |survey: &&Survey| {
+        let mut scores = [
+            stale_score(survey),
+            latency_score(survey),
+            lost_score(survey),
+            overwritten_score(survey),
+            outage_score(survey),
+        ];
+        for score in &mut scores {
             if score.is_none && survey.seeds.len() < RUNS_MIN {
-                Score::default()
-            } else {
-                score
+                *score = Score::default();
             }
-        }),
-        worst: worst(survey),
+        }
+        let worst = worst_run(survey);
+        ScoreRow { scores, worst }
     };
     let mut rows: Vec<ScoreRow> = surveys.iter().map(row).collect();
     let mut is_unsure = false;
@@ -85,21 +91,22 @@ pub fn scoreboard(surveys: &[&Survey], names: &[&str], unsure: &[Vec<Promise>]) 
             }
         }
     }
-    for question in 0..SCORES.len() {
-        let bars = rows.iter().map(|row| row.scores[question].bar);
+    // Scales the bars of each column, so that the longest one is 100.
+    for column in 0..SCORES.len() {
+        let bars = rows.iter().map(|row| row.scores[column].bar);
         let longest = bars.fold(f64::MIN_POSITIVE, f64::max);
         for row in &mut rows {
-            row.scores[question].bar = row.scores[question].bar / longest * 100.0;
+            row.scores[column].bar = row.scores[column].bar / longest * 100.0;
         }
     }
-    let is_ready = surveys.iter().all(|survey| survey.seeds.len() >= RUNS_MIN);
-    let (headline, price) = match is_ready {
-        true if is_unsure => (
-            tr!("Unsure: a real system can do worse than these runs.").to_owned(),
-            None,
-        ),
-        true => (headline(&rows), price(&rows, surveys, names)),
-        false => (tr!("Making the first runs…").to_owned(), None),
+    let has_enough_runs = surveys.iter().all(|survey| survey.seeds.len() >= RUNS_MIN);
+    let (headline, price) = if !has_enough_runs {
+        (tr!("Making the first runs…").to_owned(), None)
+    } else if is_unsure {
+        let headline = tr!("Unsure: a real system can do worse than these runs.");
+        (headline.to_owned(), None)
+    } else {
+        (headline(&rows), price_of_safety(&rows, surveys, names))
     };
     Scoreboard {
         headline,
@@ -110,31 +117,32 @@ pub fn scoreboard(surveys: &[&Survey], names: &[&str], unsure: &[Vec<Promise>]) 
 
 impl ScoreRow {
     /// The scores for stale reads, lost writes and overwritten writes.
-    fn harms(&self) -> [&Score; 3] {
+    fn anomalies(&self) -> [&Score; 3] {
         let [stale, _, lost, overwritten, _] = &self.scores;
         [stale, lost, overwritten]
     }
 
     /// Whether no read was stale, and no write was lost or overwritten.
-    fn is_clean(&self) -> bool {
-        self.harms().iter().all(|score| score.is_none)
+    fn is_safe(&self) -> bool {
+        self.anomalies().iter().all(|score| score.is_none)
     }
 }
 
 fn headline(rows: &[ScoreRow]) -> String {
-    let is_measured = |row: &ScoreRow| row.harms().iter().all(|score| !score.value.is_empty());
-    let clean = rows.iter().filter(|row| row.is_clean()).count();
-    let words = match (rows, clean) {
+    let is_measured = |row: &ScoreRow| row.anomalies().iter().all(|score| !score.value.is_empty());
+    let clean = rows.iter().filter(|row| row.is_safe()).count();
+    let headline = match (rows, clean) {
         _ if !rows.iter().all(is_measured) => {
             tr!("These runs have too few reads or writes for a verdict.")
         }
-        ([only], _) => match only.harms().map(|score| score.is_none) {
-            [true, true, true] => tr!("This design had no stale read and kept every write."),
-            [true, false, _] => tr!("This design had no stale read, but it lost writes."),
-            [true, true, false] => tr!("This design had no stale read, but it overwrote writes."),
-            [false, true, true] => tr!("This design had stale reads, but it kept every write."),
-            [false, false, _] => tr!("This design had stale reads, and it lost writes."),
-            [false, true, false] => tr!("This design had stale reads, and it overwrote writes."),
+        ([only], _) => match only.anomalies().map(|score| !score.is_none) {
+            // Whether there were stale reads, lost writes and overwritten writes.
+            [false, false, false] => tr!("This design had no stale read and kept every write."),
+            [false, true, _] => tr!("This design had no stale read, but it lost writes."),
+            [false, false, true] => tr!("This design had no stale read, but it overwrote writes."),
+            [true, false, false] => tr!("This design had stale reads, but it kept every write."),
+            [true, true, _] => tr!("This design had stale reads, and it lost writes."),
+            [true, false, true] => tr!("This design had stale reads, and it overwrote writes."),
         },
         (_, 0) => tr!("Each of these had stale reads, or did not keep every write."),
         (_, 1) => tr!("Only one of these had no stale read and kept every write."),
@@ -147,71 +155,80 @@ fn headline(rows: &[ScoreRow]) -> String {
             );
         }
     };
-    words.to_owned()
+    headline.to_owned()
 }
 
-/// Compares the fastest design without harm with the fastest of all.
-fn price(rows: &[ScoreRow], surveys: &[&Survey], names: &[&str]) -> Option<String> {
-    let medians = surveys.iter().map(|it| slowest(it, Timed::Writes)[0]);
-    let medians = medians.enumerate().filter_map(|(at, it)| Some((at, it?)));
-    let fastest = |only_clean: bool| {
-        let open = medians
+/// Compares the writes of the fastest [safe](ScoreRow::is_safe) design with those of the fastest of all.
+fn price_of_safety(rows: &[ScoreRow], surveys: &[&Survey], names: &[&str]) -> Option<String> {
+    let medians = surveys.iter().enumerate().filter_map(|(index, survey)| {
+        let [median, _] = slowest_latency(survey, Timed::Writes);
+        Some((index, median?))
+    });
+    let fastest = |only_safe: bool| {
+        let candidates = medians
             .clone()
-            .filter(|(at, _)| !only_clean || rows[*at].is_clean());
-        open.min_by_key(|(_, median)| median.value as u64)
+            .filter(|(index, _)| !only_safe || rows[*index].is_safe());
+        candidates.min_by_key(|(_, median)| median.value as u64)
     };
-    let ((clean, slow), (other, fast)) = (fastest(true)?, fastest(false)?);
-    let [takes, not] = [clean, other].map(|at| &rows[at].scores[1].value);
-    let design = names[clean];
-    (slow.low > fast.high && takes != not).then(|| match rows.iter().filter(|row| row.is_clean()).count() {
-1 => tr!("“{design}” pays for it: a write takes {takes}, not {not}."),
-_ => tr!("Even the fastest of them, “{design}”, pays for it: a write takes {takes}, not {not}."),
-})
+    let ((safe, safe_median), (best, best_median)) = (fastest(true)?, fastest(false)?);
+    let [takes, not] = [safe, best].map(|index| {
+        let [_, write_latency, ..] = &rows[index].scores;
+        &write_latency.value
+    });
+    let design = names[safe];
+    let is_slower = safe_median.low > best_median.high && takes != not;
+    let safe_count = rows.iter().filter(|row| row.is_safe()).count();
+    is_slower.then(|| match safe_count {
+        1 => tr!("“{design}” pays for it: a write takes {takes}, not {not}."),
+        _ => tr!(
+            "Even the fastest of them, “{design}”, pays for it: a write takes {takes}, not {not}."
+        ),
+    })
 }
 
 /// The higher of the shares before and after a fault. A share of whole runs would depend on how long they are.
-fn stale(survey: &Survey) -> Score {
-    let [usual, after] = [Period::Usual, Period::AfterFault].map(|it| survey.seen(it).stale);
-    let value = |share: &Proportion| share.estimate().map_or(0.0, |it| it.value);
-    match () {
-        () if survey.stale.hits == 0 => share(&survey.stale, ""),
-        () if value(after) > value(usual) => share(after, tr!("after the fault")),
-        () if survey.reads_after_faults() => share(usual, tr!("before the fault")),
-        () => share(usual, ""),
+fn stale_score(survey: &Survey) -> Score {
+    let [before, after] =
+        [Period::Usual, Period::AfterFault].map(|period| survey.seen(period).stale);
+    let value = |share: &Proportion| share.estimate().map_or(0.0, |estimate| estimate.value);
+    if survey.stale.hits == 0 {
+        share_score(&survey.stale, "")
+    } else if value(after) > value(before) {
+        share_score(after, tr!("after the fault"))
+    } else if survey.reads_after_faults() {
+        share_score(before, tr!("before the fault"))
+    } else {
+        share_score(before, "")
     }
 }
 
 /// The median until something fails, in the slowest region.
-fn write(survey: &Survey) -> Score {
-    let [median, _] = slowest(survey, Timed::Writes);
+fn latency_score(survey: &Survey) -> Score {
+    let [median, _] = slowest_latency(survey, Timed::Writes);
     Score {
-        value: time(survey, median).value,
-        bar: median.map_or(0.0, |it| it.value),
+        value: latency_cell(survey, median).value,
+        bar: median.map_or(0.0, |median| median.value),
         ..Score::default()
     }
 }
 
 /// The share of runs in which a failure loses an acknowledged write. Each run has one failure, so this is a share of failures.
-fn lost(survey: &Survey) -> Score {
-    share(
-        &survey.lost_writes.some,
-        tr!(context: "after a percentage", "of runs"),
-    )
+fn lost_score(survey: &Survey) -> Score {
+    let note = tr!(context: "after a percentage", "of runs");
+    share_score(&survey.lost_writes.some, note)
 }
 
 /// The share of acknowledged writes that a conflict discards. A share of runs would depend on how long they are.
-fn overwritten(survey: &Survey) -> Score {
-    share(
-        &survey.dropped,
-        tr!(context: "after a percentage", "of writes"),
-    )
+fn overwritten_score(survey: &Survey) -> Score {
+    let note = tr!(context: "after a percentage", "of writes");
+    share_score(&survey.dropped, note)
 }
 
 /// The longest outage of a run: the median of the runs that have one.
-fn outage(survey: &Survey) -> Score {
+fn outage_score(survey: &Survey) -> Score {
     let runs = &survey.longest_outage_us;
     let Some(us) = runs.typical() else {
-        return share(&runs.some, "");
+        return share_score(&runs.some, "");
     };
     Score {
         value: if runs.is_at_least(us) {
@@ -219,26 +236,27 @@ fn outage(survey: &Survey) -> Score {
         } else {
             duration(us)
         },
-        note: match () {
-            () if runs.some.hits < runs.some.tests
-                && let Some(estimate) = runs.some.estimate() =>
-            {
-                tr!("in {percent} of runs", percent = rounded_percent(estimate))
-            }
-            () if survey.premises.client_regions > 1 => tr!("in one region").to_owned(),
-            () => String::new(),
+        note: if runs.some.hits < runs.some.tests
+            && let Some(estimate) = runs.some.estimate()
+        {
+            tr!("in {percent} of runs", percent = rounded_percent(estimate))
+        } else if survey.premises.client_regions > 1 {
+            tr!("in one region").to_owned()
+        } else {
+            String::new()
         },
         is_none: false,
         bar: us as f64,
     }
 }
 
-fn share(of: &Proportion, note: &str) -> Score {
-    match of.estimate() {
+fn share_score(share: &Proportion, note: &str) -> Score {
+    let runs = share.runs;
+    match share.estimate() {
         None => Score::default(),
-        Some(_) if of.hits == 0 => Score {
+        Some(_) if share.hits == 0 => Score {
             value: tr!(context: "no outage or loss", "none").to_owned(),
-            note: trn!(of.runs, "in {runs} run", "in {runs} runs", runs = of.runs),
+            note: trn!(runs, "in {runs} run", "in {runs} runs"),
             is_none: true,
             bar: 0.0,
         },
@@ -251,19 +269,25 @@ fn share(of: &Proportion, note: &str) -> Score {
     }
 }
 
-/// The run that lost the most writes. Else one with a conflict, one with a stale read, or that with the longest outage.
-fn worst(survey: &Survey) -> Option<(u64, Option<Promise>)> {
-    let first = |share: &Proportion| share.seeds.seeds().first().copied();
-    let harms = [
+/// Returns the run that lost the most writes. Else one with a conflict, one with a stale read, or that with the longest outage.
+fn worst_run(survey: &Survey) -> Option<(u64, Option<Promise>)> {
+    let first_seed = |share: &Proportion| share.seeds.seeds().first().copied();
+    let examples = [
         (
-            survey.lost_writes.worst.map(|it| it.seed),
+            survey.lost_writes.worst.map(|run| run.seed),
             Some(Promise::NoAckedWriteLost),
         ),
-        (first(&survey.dropped), Some(Promise::NoSilentOverwrite)),
-        (first(&survey.missed_own), Some(Promise::ReadYourWrites)),
-        (first(&survey.stale), Some(Promise::Linearizable)),
-        (survey.longest_outage_us.worst.map(|it| it.seed), None),
+        (
+            first_seed(&survey.dropped),
+            Some(Promise::NoSilentOverwrite),
+        ),
+        (
+            first_seed(&survey.missed_own),
+            Some(Promise::ReadYourWrites),
+        ),
+        (first_seed(&survey.stale), Some(Promise::Linearizable)),
+        (survey.longest_outage_us.worst.map(|run| run.seed), None),
     ];
-    let mut harms = harms.into_iter();
-    harms.find_map(|(seed, promise)| Some((seed?, promise)))
+    let mut examples = examples.into_iter();
+    examples.find_map(|(seed, promise)| Some((seed?, promise)))
 }

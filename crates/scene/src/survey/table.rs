@@ -1,4 +1,5 @@
-//! The results of several settings, side by side: the one table of the page and the command line.
+//! The table of surveys (statistics over many runs), which the page and the CLI share. It has a column for each design that is
+//! compared, and rows for the metrics that [`figures`] declares.
 
 use narration::quantity::duration;
 use replication::promise::Promise;
@@ -8,45 +9,46 @@ use replication::survey::{
 use text::language::{tr_in, tr_with};
 use text::{msg, tr};
 
-use super::cells::{Cell, after, between, lasted, missed, part, share, time};
-use super::figures::{self, Figure, PERCENTILES, Shown, Source, stats};
+use super::cells::{
+    Cell, duration_range, fraction_cell, latency_cell, read_delay, run_duration, share, stale_cell,
+};
+use super::figures::{self, Figure, PERCENTILES, Shown, Source, promise_stats};
 
 /// Rows that belong together.
 #[derive(Clone, Debug, PartialEq)]
 pub struct RowGroup {
-    /// What they are about.
-    /// It is English, and is translated where it is shown.
+    /// The title in English. It is translated where it is shown.
     pub title: &'static str,
     /// The rows.
     pub rows: Vec<SurveyRow>,
-    /// Whether they have latencies or outages.
+    /// Whether the rows have latencies or outages.
     pub has_times: bool,
 }
 
-/// One result for each of the settings.
+/// One metric, for each design.
 #[derive(Clone, Debug, PartialEq)]
 pub struct SurveyRow {
-    /// What tells it from the other rows of its group in every language: an English label, and a number.
+    /// Identifies the row within its group in every language: an English label, and its number among the rows with that label.
     pub id: (&'static str, usize),
-    /// Its name: "writes, median".
+    /// The translated name, such as "writes, median".
     pub name: String,
-    /// Its value for each of the settings.
+    /// The value for each design.
     pub cells: Vec<Cell>,
-    /// The promise that it is about. A run that shows the result breaks it. Without one, the row is about a failure.
+    /// The promise (consistency guarantee) that a cell's example run breaks. With `None`, the row is about a failure.
     pub promise: Option<Promise>,
-    /// If it is an assumption: the place in the scenario that changes it, as a JSON pointer.
+    /// For an assumption: the JSON pointer of the scenario's field that changes it.
     pub pointer: Option<&'static str>,
-    /// Whether it is only for readers who ask for all numbers.
+    /// Whether the row is only for readers who ask for all numbers.
     pub is_detail: bool,
 }
 
-/// The results for all settings: the main ones, or all. A result is left out if no run has it.
+/// Returns the table of these surveys, with the main rows or with all. A row is left out if no survey has a value for it.
 pub fn table(surveys: &[&Survey], with_details: bool) -> Vec<RowGroup> {
-    let mut table = Table {
+    let mut table = TableBuilder {
         surveys,
         groups: Vec::new(),
     };
-    let [misses, takes] = if table.any(&Survey::has_faults) {
+    let [stale_title, latency_title] = if table.any(&Survey::has_faults) {
         [
             msg!("Until something fails: reads that miss a write"),
             msg!("Until something fails: how long it takes"),
@@ -54,28 +56,29 @@ pub fn table(surveys: &[&Survey], with_details: bool) -> Vec<RowGroup> {
     } else {
         [msg!("Reads that miss a write"), msg!("How long it takes")]
     };
-    let [any_after, own_after, any, own, ages] = figures::READS;
-    let reads = [own, own_after, any, any_after, ages];
+    // The table has the reader's own writes first, unlike the JSON.
+    let [any_curve, own_curve, any_total, own_total, ages] = figures::READS;
+    let reads = [own_total, own_curve, any_total, any_curve, ages];
     let latencies = Vec::from_iter(figures::LATENCIES);
-    table.group(misses, &reads, Period::Usual);
-    table.group(takes, &latencies, Period::Usual);
+    table.add_group(stale_title, &reads, Period::Usual);
+    table.add_group(latency_title, &latencies, Period::Usual);
     if table.any(&shows_failures) {
-        table.of_whole_runs(msg!("When something fails"), figures::FAILURES);
+        table.add_whole_run_group(msg!("When something fails"), figures::FAILURES);
     }
-    let misses = msg!("After a failure: reads that miss a write");
-    let takes = msg!("After a failure: how long it takes, if an answer comes");
-    table.group(misses, &reads, Period::AfterFault);
-    table.group(takes, &latencies, Period::AfterFault);
+    let stale_title = msg!("After a failure: reads that miss a write");
+    let latency_title = msg!("After a failure: how long it takes, if an answer comes");
+    table.add_group(stale_title, &reads, Period::AfterFault);
+    table.add_group(latency_title, &latencies, Period::AfterFault);
     if table.any(&|survey| survey.asked.latencies) {
-        table.of_whole_runs(msg!("In whole runs"), figures::OPERATIONS);
+        table.add_whole_run_group(msg!("In whole runs"), figures::OPERATIONS);
     }
     if table.any(&|survey| survey.dropped.hits > 0) {
-        table.of_whole_runs(
+        table.add_whole_run_group(
             msg!("“Done” writes that a conflict drops"),
             figures::CONFLICTS,
         );
     }
-    table.of_whole_runs(
+    table.add_whole_run_group(
         msg!("Runs that break a promise at least once"),
         figures::PROMISES,
     );
@@ -87,7 +90,7 @@ pub fn table(surveys: &[&Survey], with_details: bool) -> Vec<RowGroup> {
     table.groups
 }
 
-/// Whether the table has rows about failures. If nothing fails, "0 %" would look like a promise.
+/// Whether the table has rows about failures. If nothing fails, "0 %" would look like a guarantee.
 pub fn shows_failures(survey: &Survey) -> bool {
     survey.has_faults() || survey.lost_writes.some.hits > 0 || survey.outage_us.some.hits > 0
 }
@@ -104,41 +107,45 @@ impl SurveyRow {
         }
     }
 
+    /// The English label.
+    pub(super) fn label(&self) -> &'static str {
+        self.id.0
+    }
+
     pub(super) fn has_values(&self) -> bool {
         self.cells.iter().any(|cell| !cell.value.is_empty())
     }
 }
 
-/// The table while it is built.
-struct Table<'a> {
+struct TableBuilder<'a> {
     surveys: &'a [&'a Survey],
     groups: Vec<RowGroup>,
 }
 
-impl Table<'_> {
-    fn any(&self, holds: &dyn Fn(&Survey) -> bool) -> bool {
-        self.surveys.iter().any(|survey| holds(survey))
+impl TableBuilder<'_> {
+    fn any(&self, test: &dyn Fn(&Survey) -> bool) -> bool {
+        self.surveys.iter().any(|survey| test(survey))
     }
 
-    fn of_whole_runs(&mut self, title: &'static str, figures: &[Figure]) {
-        self.group(title, &Vec::from_iter(figures), Period::Whole);
+    fn add_whole_run_group(&mut self, title: &'static str, figures: &[Figure]) {
+        self.add_group(title, &Vec::from_iter(figures), Period::Whole);
     }
 
-    fn group(&mut self, title: &'static str, figures: &[&Figure], period: Period) {
-        let rows = Vec::new();
-        let has_times = figures::LATENCIES
-            .iter()
-            .chain(figures::FAILURES)
-            .any(|timed| figures.iter().any(|figure| figure.name == timed.name));
+    fn add_group(&mut self, title: &'static str, figures: &[&Figure], period: Period) {
+        let mut timed_figures = figures::LATENCIES.iter().chain(figures::FAILURES);
         self.groups.push(RowGroup {
             title,
-            rows,
-            has_times,
+            rows: Vec::new(),
+            has_times: timed_figures
+                .any(|timed| figures.iter().any(|figure| figure.name == timed.name)),
         });
-        figures.iter().for_each(|figure| self.add(figure, period));
+        for figure in figures {
+            self.add_figure(figure, period);
+        }
     }
 
-    fn row(
+    /// Adds a row to the last group.
+    fn add_row(
         &mut self,
         figure: &Figure,
         name: &str,
@@ -146,9 +153,9 @@ impl Table<'_> {
     ) -> &mut SurveyRow {
         let cells = self.surveys.iter().map(|survey| cell(survey)).collect();
         let group = self.groups.last_mut().expect("a title comes first");
-        let before = group.rows.iter().filter(|row| row.id.0 == figure.label);
+        let same_label = group.rows.iter().filter(|row| row.label() == figure.label);
         group.rows.push_mut(SurveyRow {
-            id: (figure.label, before.count()),
+            id: (figure.label, same_label.count()),
             name: name.to_owned(),
             cells,
             promise: figure.promise,
@@ -158,7 +165,7 @@ impl Table<'_> {
     }
 
     /// Adds the rows of a figure.
-    fn add(&mut self, figure: &Figure, period: Period) {
+    fn add_figure(&mut self, figure: &Figure, period: Period) {
         // One region may still write while another can't.
         let has_regions = self.any(&|survey| survey.premises.client_regions > 1);
         let label = match figure.name {
@@ -171,28 +178,29 @@ impl Table<'_> {
             _ => tr(figure.label),
         };
         let is_always = figure.shown == Shown::Always;
-        let amount = |runs: &PerRun, value: u64| {
+        let format_amount = |runs: &PerRun, value: u64| {
             if figure.is_time() {
-                lasted(runs, value)
+                run_duration(runs, value)
             } else {
                 value.to_string()
             }
         };
         match figure.source {
-            Source::Curve(of) => {
-                let buckets = AFTER_US.windows(2);
-                for bucket in buckets.filter(|bucket| MOMENTS_US.contains(&bucket[0])) {
-                    let us = bucket[0];
+            Source::Curve(get) => {
+                let buckets = AFTER_US.array_windows();
+                for &[from_us, to_us] in buckets.filter(|[from_us, _]| MOMENTS_US.contains(from_us))
+                {
                     let is_main = period == Period::Usual
                         && figure.promise == Some(Promise::ReadYourWrites)
-                        && (50_000..=1_000_000).contains(&us);
+                        && (50_000..=1_000_000).contains(&from_us);
                     let name = tr!(
                         "{whose_write}, after {time}",
                         whose_write = label,
-                        time = between(us, bucket[1])
+                        time = duration_range(from_us, to_us)
                     );
-                    let cell = |survey: &Survey| missed(of(survey.seen(period)).at(us), "");
-                    self.row(figure, &name, &cell).is_detail = !is_main;
+                    let cell =
+                        |survey: &Survey| stale_cell(get(survey.seen(period)).at(from_us), "");
+                    self.add_row(figure, &name, &cell).is_detail = !is_main;
                 }
                 let name = tr!(
                     "{whose_write}, at worst after {time} or more",
@@ -200,59 +208,68 @@ impl Table<'_> {
                     time = duration(LATE_US)
                 );
                 let cell = |survey: &Survey| {
-                    let worst = of(survey.seen(period)).worst_from(LATE_US);
-                    let when = worst.as_ref().map(after).unwrap_or_default();
-                    missed(worst, &when)
+                    let worst = get(survey.seen(period)).worst_from(LATE_US);
+                    let delay = worst.as_ref().map(read_delay).unwrap_or_default();
+                    stale_cell(worst, &delay)
                 };
-                self.row(figure, &name, &cell).is_detail = true;
+                self.add_row(figure, &name, &cell).is_detail = true;
             }
-            Source::Reads(of) => _ = self.row(figure, label, &|it| share(of(it.seen(period)))),
+            Source::Reads(get) => {
+                _ = self.add_row(figure, label, &|survey| share(get(survey.seen(period))))
+            }
             Source::Ages => {
-                for (place, us) in BUDGETS_US.into_iter().enumerate() {
-                    if self.any(&|survey| survey.seen(period).old[place].hits > 0) {
+                for (index, us) in BUDGETS_US.into_iter().enumerate() {
+                    if self.any(&|survey| survey.seen(period).old[index].hits > 0) {
                         let name = tr_with(figure.label, &[("", &duration(us))]);
-                        let cell = |survey: &Survey| share(&survey.seen(period).old[place]);
-                        self.row(figure, &name, &cell).is_detail = period != Period::Usual;
+                        let cell = |survey: &Survey| share(&survey.seen(period).old[index]);
+                        self.add_row(figure, &name, &cell).is_detail = period != Period::Usual;
                     }
                 }
             }
-            Source::Latency([usual, _]) if period == Period::Usual => self.latency(figure, usual),
-            Source::Latency([_, after_fault]) => self.latency(figure, after_fault),
-            Source::Share(of) => {
-                if is_always || self.any(&|it| of(it).is_some_and(|share| share.hits > 0)) {
-                    self.row(figure, label, &|it| of(it).map(share).unwrap_or_default());
+            Source::Latency([usual, _]) if period == Period::Usual => {
+                self.add_latency(figure, usual)
+            }
+            Source::Latency([_, after_fault]) => self.add_latency(figure, after_fault),
+            Source::Share(get) => {
+                if is_always || self.any(&|survey| get(survey).is_some_and(|share| share.hits > 0))
+                {
+                    self.add_row(figure, label, &|survey| {
+                        get(survey).map(share).unwrap_or_default()
+                    });
                 }
             }
-            Source::Part(of) => {
-                if is_always || self.any(&|survey| of(survey).0 > 0) {
-                    self.row(figure, label, &|survey| part(of(survey)));
+            Source::Part(get) => {
+                if is_always || self.any(&|survey| get(survey).0 > 0) {
+                    self.add_row(figure, label, &|survey| fraction_cell(get(survey)));
                 }
             }
-            Source::Median(of) => {
-                self.row(figure, label, &|survey| match of(survey).typical() {
-                    Some(median) => Cell::plain(amount(of(survey), median)),
-                    None if is_always && of(survey).some.tests > 0 => {
+            Source::Median(get) => {
+                self.add_row(figure, label, &|survey| match get(survey).typical() {
+                    Some(median) => Cell::plain(format_amount(get(survey), median)),
+                    None if is_always && get(survey).some.tests > 0 => {
                         Cell::plain(tr!(context: "no outage or loss", "none").to_owned())
                     }
                     None => Cell::default(),
                 });
             }
-            Source::Worst(of) => {
-                self.row(figure, label, &|survey| match of(survey).worst {
+            Source::Worst(get) => {
+                self.add_row(figure, label, &|survey| match get(survey).worst {
                     Some(worst) => Cell {
                         seed: Some(worst.seed),
-                        ..Cell::plain(amount(of(survey), worst.value))
+                        ..Cell::plain(format_amount(get(survey), worst.value))
                     },
                     None => Cell::default(),
                 });
             }
-            Source::Promises => Promise::STANDARD
-                .into_iter()
-                .for_each(|it| self.promise(figure, it)),
+            Source::Promises => {
+                for promise in Promise::STANDARD {
+                    self.add_promise(figure, promise);
+                }
+            }
         }
     }
 
-    fn latency(&mut self, figure: &Figure, timed: Timed) {
+    fn add_latency(&mut self, figure: &Figure, timed: Timed) {
         for region in Survey::regions_of(self.surveys) {
             let operations = tr_in("plural noun", figure.label);
             let operations = match region.map(text::language::name) {
@@ -261,28 +278,32 @@ impl Table<'_> {
                 }
                 None => operations.to_owned(),
             };
-            for (_, rank, share) in PERCENTILES {
+            for (_, rank, quantile) in PERCENTILES {
                 let is_main = match timed {
-                    Timed::Writes | Timed::Reads => share != 0.99,
-                    Timed::WritesAfterFault => share == 0.5,
+                    Timed::Writes | Timed::Reads => quantile != 0.99,
+                    Timed::WritesAfterFault => quantile == 0.5,
                     Timed::ReadsAfterFault => false,
                 };
                 let name = tr!("{operations}, {rank}", rank = tr(rank));
-                let cell = |it: &Survey| time(it, it.latency(timed, region).quantile(share));
-                self.row(figure, &name, &cell).is_detail = !is_main;
+                let cell = |survey: &Survey| {
+                    latency_cell(survey, survey.latency(timed, region).quantile(quantile))
+                };
+                self.add_row(figure, &name, &cell).is_detail = !is_main;
             }
         }
     }
 
-    fn promise(&mut self, figure: &Figure, promise: Promise) {
-        let is_broken = self.any(&|it| stats(it, promise).is_some_and(|stats| stats.runs.hits > 0));
+    fn add_promise(&mut self, figure: &Figure, promise: Promise) {
+        let is_broken = self
+            .any(&|survey| promise_stats(survey, promise).is_some_and(|stats| stats.runs.hits > 0));
         // The rows about failures say this, and count the writes that may return too.
-        let is_said = promise == Promise::NoAckedWriteLost;
-        let cell =
-            |it: &Survey| stats(it, promise).map_or_else(Cell::default, |stats| share(&stats.runs));
+        let is_redundant = promise == Promise::NoAckedWriteLost;
+        let cell = |survey: &Survey| {
+            promise_stats(survey, promise).map_or_else(Cell::default, |stats| share(&stats.runs))
+        };
         let name = tr_with(figure.label, &[("", &tr(promise.title()))]);
-        let row = self.row(figure, &name, &cell);
+        let row = self.add_row(figure, &name, &cell);
         row.promise = Some(promise);
-        row.is_detail = is_said || !is_broken && promise != Promise::ReadYourWrites;
+        row.is_detail = is_redundant || !is_broken && promise != Promise::ReadYourWrites;
     }
 }

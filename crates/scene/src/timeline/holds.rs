@@ -1,4 +1,4 @@
-//! The stretches of a film that are played slowly so that their caption can be read: the steps of a failover.
+//! Holds: the spans of a run that playback slows down so that their caption can be read. These are the steps of a failover.
 
 use std::ops::Range;
 
@@ -8,22 +8,23 @@ use run_index::{FailoverPhase, FailoverStep, Message, is_of_election};
 
 /// How long a step is on the screen, in milliseconds.
 const STEP_MS: f64 = 2_600.0;
-/// How much of that time an election is without a message on the wire. In the run, that may be nine tenths of it.
+/// How much of an election's step shows no message in flight. In simulated time, that may be nine tenths of the election.
 const PAUSES_MS: f64 = 700.0;
 
-/// A stretch of model time, and the least pace in it.
+/// A span of simulated time, and the least screen time that each of its microseconds gets.
 #[derive(Clone, Debug)]
 pub(super) struct Hold {
     pub span_us: Range<u64>,
     pub ms_per_us: f64,
 }
 
-/// The holds of a run, in order. They don't overlap.
+/// Returns the holds of a run, in order. They don't overlap.
 pub(super) fn holds(run: &dyn Run) -> Vec<Hold> {
     let mut holds = Vec::new();
-    let mut share_out = |spans: &[Range<u64>], ms: f64| {
+    // Spreads a screen time evenly over some spans.
+    let mut distribute = |spans: &[Range<u64>], screen_ms: f64| {
         let length_us: u64 = spans.iter().map(|span| span.end - span.start).sum();
-        let ms_per_us = ms / length_us as f64;
+        let ms_per_us = screen_ms / length_us as f64;
         for span_us in spans.iter().filter(|span| !span.is_empty()).cloned() {
             holds.push(Hold { span_us, ms_per_us });
         }
@@ -34,30 +35,30 @@ pub(super) fn holds(run: &dyn Run) -> Vec<Hold> {
             let (flights, pauses) = flights_and_pauses(run, span_us);
             let has_pause = pauses.iter().any(|pause| !pause.is_empty());
             let pauses_ms = if has_pause { PAUSES_MS } else { 0.0 };
-            share_out(&flights, STEP_MS - pauses_ms);
-            share_out(&pauses, pauses_ms);
+            distribute(&flights, STEP_MS - pauses_ms);
+            distribute(&pauses, pauses_ms);
         } else {
-            share_out(&[span_us], STEP_MS);
+            distribute(&[span_us], STEP_MS);
         }
     }
     sort_by_key(&mut holds, |hold| (0, hold.span_us.start));
     holds
 }
 
-/// Divides an election into the stretches in which one of its messages is on the wire, and those between them.
+/// Divides an election into the spans in which one of its messages is in flight, and the pauses between them.
 fn flights_and_pauses(run: &dyn Run, span_us: Range<u64>) -> (Vec<Range<u64>>, Vec<Range<u64>>) {
     let (mut flights, mut pauses) = (Vec::new(), Vec::new());
-    let mut landed_us = span_us.start;
+    let mut last_arrival_us = span_us.start;
     for record in run.records() {
         if span_us.contains(&record.at.0)
             && let Some(message) = Message::of(record).filter(is_of_election)
         {
-            let from_us = landed_us.max(record.at.0);
-            pauses.push(landed_us..from_us);
-            landed_us = from_us.max(span_us.end.min(record.at.0 + message.flight_us));
-            flights.push(from_us..landed_us);
+            let from_us = last_arrival_us.max(record.at.0);
+            pauses.push(last_arrival_us..from_us);
+            last_arrival_us = from_us.max(span_us.end.min(record.at.0 + message.flight_us));
+            flights.push(from_us..last_arrival_us);
         }
     }
-    pauses.push(landed_us..span_us.end);
+    pauses.push(last_arrival_us..span_us.end);
     (flights, pauses)
 }

@@ -1,4 +1,7 @@
-//! The operations near the cursor, and what the strip says about each: "writes $40", "reads $100 ✗".
+//! The clients' operations for the timeline's strip, and the content of their bars: "writes $40", "reads $100 ✗".
+//!
+//! The strip has a lane of bars for each client, or for each of two runs. Times are positions of the cursor (the playback position),
+//! which is the first run's clock.
 
 use std::cell::OnceCell;
 use std::ops::Range;
@@ -7,219 +10,246 @@ use narration::Wording;
 use replication::primitives::ids::{Change, ClientId, Held, KeyId, OpId, Value, WriteId};
 use replication::primitives::ordered::sort_by_key;
 use replication::primitives::time::SimTime;
+use replication::promise::Violation;
 use replication::scenario::Does;
 use replication::trace::{Action, Kind, Outcome, Record};
-use run_index::{Moment, Request, RequestEnd, Values};
+use run_index::{Moment, Request, Values};
 use text::language::joined;
 use text::tr;
 
-use super::strip::{BarKind, StripSource};
+use super::source::StripSource;
 use crate::appearance::Appearance;
 use crate::shapes::label::{Face, fit, width};
 use crate::shapes::tone::Hue;
 
-/// The size of the strip's type, in pixels.
-pub(super) const STRIP_TYPE: f64 = 12.0;
-/// The room around a label in its bar, on both sides together.
+/// The font size of the strip, in pixels.
+pub(super) const FONT_SIZE: f64 = 12.0;
+/// The space around a label in its bar, on both sides together.
 const PADDING: f64 = 8.0;
-/// What follows the label of a read that broke a promise.
-const CROSS: &str = " ✗";
+
+/// What a bar stands for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum BarKind {
+    /// A write that was acknowledged.
+    Write,
+    /// A read that was answered.
+    Read,
+    /// A read whose answer violated a consistency guarantee.
+    Broken,
+    /// An operation that was refused, or has no answer.
+    Failed,
+}
+
+impl BarKind {
+    /// Returns the CSS class.
+    pub fn class(self) -> &'static str {
+        match self {
+            BarKind::Write => "op-write",
+            BarKind::Read => "op-read",
+            BarKind::Broken => "op-broken",
+            BarKind::Failed => "op-failed",
+        }
+    }
+}
 
 /// An operation in a lane.
 pub(super) struct LaneOp<'a> {
-    /// The number of its run.
-    run: usize,
-    facts: &'a Request,
-    /// The place of the cursor at its start, in microseconds.
+    /// Which of the source's runs it belongs to.
+    run_number: usize,
+    request: &'a Request,
     pub from_us: u64,
-    /// The same at its end. It is later than the start, and earlier than the start of the next one in the lane.
+    /// Later than `from_us`, and earlier than the start of the next operation in the lane.
     pub until_us: u64,
-    /// Most operations are not shown, and need no words.
-    look: OnceCell<BarLook>,
+    /// Computed on demand, because most operations are not shown.
+    content: OnceCell<BarContent>,
 }
 
-/// What an operation looks like.
-pub(super) struct BarLook {
+/// The colour and the text of an operation's bar.
+pub(super) struct BarContent {
     pub kind: BarKind,
     pub hue: Option<Hue>,
-    words: String,
-    /// What a read has seen, without the verb.
-    values: Option<String>,
-    /// What follows the words, even if they are cut short.
-    sign: &'static str,
+    text: String,
+    /// For a read: only its values, without the verb.
+    short_text: Option<String>,
+    /// A symbol that follows the text, even if that is cut off.
+    suffix: &'static str,
     /// How wide a bar has to be for the whole label, in pixels.
     pub width: f64,
 }
 
-/// The operations of these people in a run, in order: for each person, up to `count` on each side of the cursor. If two
+/// Returns the operations of `clients` in a run, in order: for each client, up to `count` on each side of the cursor. If two
 /// overlap, the first one ends where the second one begins.
-pub(super) fn near<'a>(
+pub(super) fn operations_near<'a>(
     source: &StripSource<'a>,
-    (number, people): (usize, Range<usize>),
+    run_number: usize,
+    clients: Range<usize>,
     cursor: SimTime,
     count: usize,
 ) -> Vec<LaneOp<'a>> {
-    let (run, index) = source.runs[number];
+    let (run, index) = source.runs[run_number];
     let records = &run.records()[..index.record_count()];
-    let place_us = |record: &Record| source.pacing.cursor(number, record.at).0;
-    let here = records.partition_point(|record| place_us(record) <= cursor.0);
-    let of_person = |person: usize| {
-        let client = ClientId(person as u8);
-        let earlier = index.requests.newest_first(client, here).take(count);
-        earlier.chain(index.requests.upcoming(client, here).take(count))
+    let cursor_us = |record: &Record| source.pacing.cursor_at(run_number, record.at).0;
+    let happened = records.partition_point(|record| cursor_us(record) <= cursor.0);
+    let near_cursor = |client: usize| {
+        let client = ClientId(client as u8);
+        let earlier = index.requests.newest_first(client, happened).take(count);
+        earlier.chain(index.requests.upcoming(client, happened).take(count))
     };
-    let placed = |facts: &'a Request| {
-        let end = facts.end.map(|end| end.seq.index());
-        LaneOp {
-            run: number,
-            facts,
-            from_us: place_us(&records[facts.invoked.index()]),
-            until_us: place_us(&records[end.unwrap_or(records.len() - 1)]),
-            look: OnceCell::new(),
-        }
-    };
-    let mut all: Vec<&Request> = people.flat_map(of_person).collect();
-    sort_by_key(&mut all, |facts| (0, facts.invoked.0.into()));
+    let mut requests: Vec<&Request> = clients.flat_map(near_cursor).collect();
+    sort_by_key(&mut requests, |request| (0, request.invoked.0.into()));
+
     let mut ops: Vec<LaneOp<'a>> = Vec::new();
-    for mut op in all.into_iter().map(placed) {
+    for request in requests {
+        let mut from_us = cursor_us(&records[request.invoked.index()]);
         if let Some(last) = ops.last_mut() {
-            last.until_us = last.until_us.min(op.from_us.max(last.from_us + 1));
-            op.from_us = op.from_us.max(last.until_us + 1);
+            last.until_us = last.until_us.min(from_us.max(last.from_us + 1));
+            from_us = from_us.max(last.until_us + 1);
         }
-        op.until_us = op.until_us.max(op.from_us + 1);
-        ops.push(op);
+        let end = request.end.map_or(records.len() - 1, |end| end.seq.index());
+        ops.push(LaneOp {
+            run_number,
+            request,
+            from_us,
+            until_us: cursor_us(&records[end]).max(from_us + 1),
+            content: OnceCell::new(),
+        });
     }
     ops
 }
 
 impl<'a> LaneOp<'a> {
-    /// An operation of the run with this number, by that run's own clock. `None` unless it has ended.
-    pub fn of(source: &StripSource<'a>, number: usize, op: OpId) -> Option<Self> {
-        let (_, index) = source.runs[number];
-        let facts = index.requests.get(op)?;
-        let (from_us, until_us) = (facts.start_us, facts.end?.at_us);
+    /// Returns an operation of a run, with times by that run's own clock. Returns `None` unless it has ended.
+    pub fn of_ended(source: &StripSource<'a>, run_number: usize, op: OpId) -> Option<Self> {
+        let (_, index) = source.runs[run_number];
+        let request = index.requests.get(op)?;
         Some(LaneOp {
-            run: number,
-            facts,
-            from_us,
-            until_us,
-            look: OnceCell::new(),
+            run_number,
+            request,
+            from_us: request.start_us,
+            until_us: request.end?.at_us,
+            content: OnceCell::new(),
         })
     }
 
-    /// What it looks like. It names its keys only if it then fits into `width_max` pixels.
-    pub fn look(&self, source: &StripSource<'_>, width_max: f64) -> &BarLook {
-        self.look.get_or_init(|| self.find_look(source, width_max))
+    /// Returns the content of the bar. The text names its keys only if it then fits into `width_max` pixels.
+    pub fn content(&self, source: &StripSource<'_>, width_max: f64) -> &BarContent {
+        self.content
+            .get_or_init(|| self.build_content(source, width_max))
     }
 
-    fn find_look(&self, source: &StripSource<'_>, width_max: f64) -> BarLook {
-        let (run, index) = source.runs[self.run];
+    fn build_content(&self, source: &StripSource<'_>, width_max: f64) -> BarContent {
+        let (run, index) = source.runs[self.run_number];
         let moment = Moment::new(run, index);
-        let outcome = self.facts.end.map(|end| end.outcome);
-        let seen = self.seen(&moment);
-        let (kind, sign) = match (outcome, self.facts.action) {
+        let (outcome, action) = (self.request.end.map(|end| end.outcome), self.request.action);
+        let results = self.read_results(&moment);
+        let (kind, suffix) = match (outcome, action) {
             (Some(Outcome::Written { .. }), _) => (BarKind::Write, ""),
-            (Some(Outcome::Answered), _) if self.is_broken(source) => (BarKind::Broken, CROSS),
+            (Some(Outcome::Answered), _) if self.is_violation(source, &moment) => {
+                (BarKind::Broken, " ✗")
+            }
             (Some(Outcome::Answered), _) => (BarKind::Read, ""),
             (Some(Outcome::Unknown) | None, Action::Write { .. }) => (BarKind::Failed, " ?"),
             _ => (BarKind::Failed, ""),
         };
-        let words = |names_keys: bool| match (outcome, self.facts.action) {
+        let describe = |with_keys: bool| match (outcome, action) {
             (Some(Outcome::Refused), _) => tr!(context: "a request", "refused").to_owned(),
             (Some(Outcome::PositionLost), _) => tr!("position lost").to_owned(),
             (_, Action::Write { write, key, change }) => {
-                writes(&moment, write, change, names_keys.then_some(key))
+                write_text(&moment, write, change, with_keys.then_some(key))
             }
             (Some(Outcome::Answered), _) => {
-                tr!(context: "what a person gets", "reads {values}", values = values_read(&moment, &seen, names_keys))
+                tr!(context: "what a person gets", "reads {values}", values = values_text(&moment, &results, with_keys))
             }
             _ => tr!("no answer").to_owned(),
         };
-        let needs = |words: &str| label_width(words) + label_width(sign) + PADDING;
+        let bar_width = |text: &str| label_width(text) + label_width(suffix) + PADDING;
         // "Alice writes Alice" says nothing without its key.
-        let writes_a_name = matches!(self.facts.action, Action::Write { write, .. }
+        let writes_a_name = matches!(action, Action::Write { write, .. }
             if moment.names.clients.contains(&moment.result_label(write)));
-        let with_keys = (moment.names.keys.len() > 1 || writes_a_name).then(|| words(true));
-        let words = with_keys
-            .filter(|words| needs(words) <= width_max)
-            .unwrap_or_else(|| words(false));
-        let write = match self.facts.action {
+        let text_with_keys = (moment.names.keys.len() > 1 || writes_a_name).then(|| describe(true));
+        let text = text_with_keys
+            .filter(|text| bar_width(text) <= width_max)
+            .unwrap_or_else(|| describe(false));
+        let write = match action {
             Action::Write { write, .. } => Some(write),
-            Action::Read { .. } => seen.iter().filter_map(|(_, held)| held.write).max(),
+            Action::Read { .. } => results.iter().filter_map(|(_, held)| held.write).max(),
         };
-        BarLook {
+        BarContent {
             kind,
             hue: write.map(|write| moment.hue(write)),
-            width: needs(&words),
-            words,
-            values: (!seen.is_empty()).then(|| values_read(&moment, &seen, false)),
-            sign,
+            width: bar_width(&text),
+            text,
+            short_text: (!results.is_empty()).then(|| values_text(&moment, &results, false)),
+            suffix,
         }
     }
 
-    /// What a read has seen. That is recorded just before its end.
-    fn seen(&self, moment: &Moment<'_>) -> Vec<(KeyId, Held)> {
-        let records = moment.run.records();
-        let Some(RequestEnd {
-            seq: end,
-            outcome: Outcome::Answered,
-            ..
-        }) = self.facts.end
+    /// Returns the values that a read has returned. They are recorded just before its end, at the same time.
+    fn read_results(&self, moment: &Moment<'_>) -> Vec<(KeyId, Held)> {
+        let Some(end) = self
+            .request
+            .end
+            .filter(|end| end.outcome == Outcome::Answered)
         else {
             return Vec::new();
         };
-        let at = records[end.index()].at;
-        let at_once = &records[records.partition_point(|record| record.at < at)..end.index()];
-        let saw = |record: &Record| match record.kind {
-            Kind::Saw { key, held, .. } if self.owns(moment, record) => Some((key, held)),
+        let records = &moment.run.records()[..end.seq.index()];
+        let at_end = &records[records.partition_point(|record| record.at.0 < end.at_us)..];
+        let result = |record: &Record| match record.kind {
+            Kind::Saw { key, held, .. } if self.is_own_answer(moment, record) => Some((key, held)),
             _ => None,
         };
-        at_once.iter().filter_map(saw).collect()
+        at_end.iter().filter_map(result).collect()
     }
 
-    /// Whether its answer has broken a promise that is shown.
-    fn is_broken(&self, source: &StripSource<'_>) -> bool {
-        let (run, index) = source.runs[self.run];
-        let (moment, records, all) = (Moment::new(run, index), run.records(), run.violations());
-        let Some(at) = self.facts.end.map(|end| records[end.seq.index()].at) else {
+    /// Whether the answer caused a violation that is shown.
+    fn is_violation(&self, source: &StripSource<'_>, moment: &Moment<'_>) -> bool {
+        let (run, records) = (moment.run, moment.run.records());
+        let Some(end) = self.request.end else {
             return false;
         };
-        let first = all.partition_point(|violation| records[violation.at.index()].at < at);
-        let later = all[first..].iter().map(|it| (it, &records[it.at.index()]));
-        later
-            .take_while(|(_, record)| record.at == at)
-            .any(|(it, record)| self.owns(&moment, record) && (source.is_shown)(run, it))
+        let record_of = |violation: &Violation| &records[violation.at.index()];
+        let first =
+            (run.violations()).partition_point(|violation| record_of(violation).at.0 < end.at_us);
+        run.violations()[first..]
+            .iter()
+            .take_while(|violation| record_of(violation).at.0 == end.at_us)
+            .any(|violation| {
+                self.is_own_answer(moment, record_of(violation))
+                    && (source.is_shown)(run, violation)
+            })
     }
 
-    /// Whether a record is a part of its answer.
-    fn owns(&self, moment: &Moment<'_>, record: &Record) -> bool {
+    /// Whether a record is a part of this operation's answer.
+    fn is_own_answer(&self, moment: &Moment<'_>, record: &Record) -> bool {
         let (Kind::Saw { op, .. } | Kind::Ended { op, .. }) = record.kind else {
             return false;
         };
-        (moment.index.requests.get(op)).is_some_and(|facts| facts.invoked == self.facts.invoked)
+        let request = moment.index.requests.get(op);
+        request.is_some_and(|request| request.invoked == self.request.invoked)
     }
 }
 
-impl BarLook {
-    /// Its label, for a bar of this width. A narrow read keeps its values, and loses its verb.
+impl BarContent {
+    /// Returns the label for a bar of this width. A narrow read keeps its values, and loses its verb.
     pub fn label(&self, bar_width: f64) -> String {
-        // Rounding must not cut a label that has the width that it asked for.
-        let room = bar_width + 0.01 - PADDING - label_width(self.sign);
-        let values = self
-            .values
-            .as_ref()
-            .filter(|_| label_width(&self.words) > room);
-        fit(values.unwrap_or(&self.words), Face::Title, STRIP_TYPE, room) + self.sign
+        // The 0.01 keeps rounding from cutting a label that has the width that it asked for.
+        let available_w = bar_width + 0.01 - PADDING - label_width(self.suffix);
+        let text = match &self.short_text {
+            Some(short_text) if label_width(&self.text) > available_w => short_text,
+            _ => &self.text,
+        };
+        fit(text, Face::Title, FONT_SIZE, available_w) + self.suffix
     }
 }
 
-/// The width of a label on the strip, in pixels.
-pub fn label_width(words: &str) -> f64 {
-    width(words, Face::Title, STRIP_TYPE)
+/// Returns the width of a label on the strip, in pixels.
+pub fn label_width(text: &str) -> f64 {
+    width(text, Face::Title, FONT_SIZE)
 }
 
 /// "writes $40", or with a key "writes balance = $40".
-fn writes(moment: &Moment<'_>, write: WriteId, change: Change, key: Option<KeyId>) -> String {
+fn write_text(moment: &Moment<'_>, write: WriteId, change: Change, key: Option<KeyId>) -> String {
     match (change, key.map(|key| moment.names.key(key))) {
         (Change::Set(Value::Absent), None) => {
             tr!(context: "what a person does", "deletes").to_owned()
@@ -227,11 +257,11 @@ fn writes(moment: &Moment<'_>, write: WriteId, change: Change, key: Option<KeyId
         (Change::Set(Value::Absent), Some(key)) => tr!("deletes {key}"),
         (Change::Insert(item), _) => tr!("adds {item}", item = moment.item_name(item)),
         (Change::Remove(item), _) => tr!("removes {item}", item = moment.item_name(item)),
-        // What it leaves depends on the other payment.
+        // The resulting value depends on the other payment, so this shows the amount.
         (Change::Add(_), _) if moment.display.values != Values::WithKeys => {
             moment.request_label(write)
         }
-        // A second try shows the same amount as the first, whatever each of them leaves.
+        // A retry shows the same amount as the first attempt, whatever their resulting values.
         (Change::Add(_), _) if has_retries(moment) => {
             tr!(context: "what a person does", "writes {value}", value = moment.request_label(write))
         }
@@ -252,20 +282,21 @@ fn has_retries(moment: &Moment<'_>) -> bool {
 }
 
 /// "$100", or with keys "x = 1, y = 0".
-fn values_read(moment: &Moment<'_>, seen: &[(KeyId, Held)], names_keys: bool) -> String {
-    let value = |(key, held): &(KeyId, Held)| match names_keys {
-        true => tr!(
-            "{key} = {value}",
-            key = moment.names.key(*key),
-            value = moment.value_label(*key, held.value)
-        ),
-        false if held.value == Value::Absent => tr!("nothing").to_owned(),
-        false => moment.value_label(*key, held.value),
+fn values_text(moment: &Moment<'_>, results: &[(KeyId, Held)], with_keys: bool) -> String {
+    let value = |(key, held): &(KeyId, Held)| {
+        let value = moment.value_label(*key, held.value);
+        if with_keys {
+            tr!("{key} = {value}", key = moment.names.key(*key))
+        } else if held.value == Value::Absent {
+            tr!("nothing").to_owned()
+        } else {
+            value
+        }
     };
-    let values: Vec<String> = seen.iter().map(value).collect();
+    let values: Vec<String> = results.iter().map(value).collect();
     // A single value may be a list with commas.
     joined(&values, &|one, next| {
-        if names_keys {
+        if with_keys {
             tr!("{one}, {next}")
         } else {
             tr!("{one} / {next}")

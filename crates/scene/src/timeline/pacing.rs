@@ -1,83 +1,79 @@
-//! Pacing: how much time on the screen each stretch of model time gets.
+//! Pacing: the mapping from simulated time to *screen time*, the time that playback takes.
 //!
-//! A *hop* is the flight of a message that matters. Each hop gets enough time to be seen, however short it is, and hops
-//! that overlap share their time. Silence is hurried through. In a busy run nobody can follow single hops, so time
-//! passes evenly there.
+//! A *hop* is the flight of a message that matters. Each hop gets enough screen time to be seen, however short it is, and hops that
+//! overlap share their time. Silence is hurried through. In a busy run nobody can follow single hops, so time passes evenly there.
+//! An *episode* is the part of a run that the playground plays for one payment. Its hops are slower still.
 //!
-//! The result is a piecewise linear function. It only reads records, and each of them once.
+//! The result is a piecewise linear function. Its slope, the *pace*, is in screen milliseconds per simulated microsecond. It is
+//! built incrementally, from each record once.
 
 use std::collections::VecDeque;
 use std::ops::Range;
 
-use replication::primitives::ids::{NodeId, OpId, Place, WriteId};
 use replication::primitives::time::SimTime;
 use replication::run::Run;
-use replication::scenario::Scenario;
-use replication::trace::{Kind, MessageKind, Outcome, Record};
-use run_index::{BEAT_US, DisplayOptions, Message, draws_proxy, is_chatter, is_cluster_change};
+use replication::trace::{Kind, Outcome, Record};
+use run_index::DisplayOptions;
 
-use super::Alignment;
+use super::alignment::Alignment;
 use super::holds::{Hold, holds};
+use super::hops::{EpisodeFilter, hop_us};
 
-/// The least time that a hop is on the screen, in milliseconds.
-const HOP_MS_MIN: f64 = 500.0;
-/// The most time that a hop asks for, in milliseconds.
-const HOP_MS_MAX: f64 = 1200.0;
-/// Between these limits a hop is shown four times slower than it is, so that a slow link looks slow.
+/// The pace of a hop: four times slower than real time, so that a slow link looks slow.
 const HOP_MS_PER_US: f64 = 0.004;
-/// How many times longer a hop takes in an episode of the playground: usually, at least and at most.
-const SLOWDOWN: [f64; 3] = [1.8, 0.4, 4.0];
-/// An episode lasts long enough to read its sentence, and no longer than a visitor waits. In milliseconds.
-const EPISODE_MS: [f64; 2] = [4_000.0, 10_500.0];
-/// The most time for a stretch without hops, in milliseconds.
+/// The limits of the screen time that a hop asks for.
+const HOP_MS_MIN: f64 = 500.0;
+const HOP_MS_MAX: f64 = 1200.0;
+/// How many times longer a hop takes in an episode: at first, and the limits of later corrections.
+const SLOWDOWN_DEFAULT: f64 = 1.8;
+const SLOWDOWN_MIN: f64 = 0.4;
+const SLOWDOWN_MAX: f64 = 4.0;
+/// An episode lasts long enough to read its sentence, and no longer than a visitor waits.
+const EPISODE_MS_MIN: f64 = 4_000.0;
+const EPISODE_MS_MAX: f64 = 10_500.0;
+/// The most screen time for a span without hops.
 const SILENCE_MS_MAX: f64 = 500.0;
-/// The pace of a short silence, of a busy run, and of what is not known yet: half of real time.
+/// The pace of a short silence, of a busy run, and of what is not simulated yet: half the speed of real time.
 const EVEN_MS_PER_US: f64 = 0.002;
-/// A run is busy while it has more than this many hops within [`BUSY_US`].
+/// A run is busy while it has more than this many hops within [`BUSY_WINDOW_US`].
 const BUSY_HOPS: usize = 200;
-const BUSY_US: u64 = 4_000_000;
-/// The pace of live traffic: a third of real time.
+const BUSY_WINDOW_US: u64 = 4_000_000;
+/// The constant pace of live traffic: a third of the speed of real time.
 const STEADY_MS_PER_US: f64 = 0.003;
 
-/// A mapping between model time and screen time, for one run or for two that share a cursor.
+/// A mapping between simulated time and screen time, for one run or for two that share a cursor (the playback position).
 ///
-/// Screen time is in milliseconds since the start of the run, at the usual speed.
+/// Screen time is in milliseconds since the start of the run, at normal speed.
 #[derive(Clone, Debug, Default)]
 pub struct Pacing {
-    /// Stretches of constant pace, in order and without gaps, from 0. Time passes evenly after the last one.
+    /// The spans of constant pace, in order and without gaps, from 0. Time passes evenly after the last one.
     segments: Vec<Segment>,
-    /// What later records can't change: the number of segments, and the last of them as it was then.
-    settled: (usize, Segment),
-    /// The hops that are on the wire at the end of the settled part, without those that ask for nothing more than
-    /// another one does. So each ends later than the one before, and is faster.
-    on_wire: Vec<Hop>,
-    /// When the last hops began, the oldest first.
-    recent_us: VecDeque<u64>,
-    /// For each run: how many records were read, and the last of them.
-    read: Vec<(usize, Option<Record>)>,
-    /// Where the cursor is at each moment of the second run.
+    /// How many segments later records can't change, and the last of these before it was provisionally extended.
+    final_count: usize,
+    last_final: Segment,
+    /// The hops in flight at the end of the final segments. One that another [covers](Hop::covers) is left out, so each ends later
+    /// than the one before, and is faster.
+    in_flight: Vec<Hop>,
+    /// When the most recent hops began, the oldest first.
+    recent_hops_us: VecDeque<u64>,
+    /// For each run, the last record that was read.
+    last_read: Vec<Option<Record>>,
+    /// Maps the second run's time to the cursor.
     alignment: Alignment,
-    /// The stretch that is replayed slowly, in microseconds.
-    replayed_us: Range<u64>,
-    /// How many times longer its hops take.
+    /// Whether the run is live traffic, whose pace is constant, so that more lag looks slower.
+    is_steady: bool,
+
+    /// The span of the episode. Empty if there is none.
+    episode_us: Range<u64>,
+    /// How many times longer the episode's hops take.
     slowdown: f64,
-    /// The stretches that have a pace of their own, and how many of them have begun.
+    /// The spans of the episode that have a pace of their own, and how many of them have begun.
     holds: Vec<Hold>,
     holds_begun: usize,
-    /// Whether a link has healed in it so far, or a copy has restarted.
-    is_repaired: bool,
-    /// Whether a new leader has had no request yet. Nobody waits for the acknowledgements that it gets.
-    is_leader_idle: bool,
-    /// The messages in it so far, so that a repeated one gets no time.
-    shown: Vec<MessageKey>,
-    /// Whether it is live traffic, whose clock is steady, so that more lag looks slower.
-    is_steady: bool,
+    episode_filter: EpisodeFilter,
 }
 
-/// What a message has in common with its retries: sender, receiver, kind, operation and write.
-type MessageKey = (Place, Place, MessageKind, Option<OpId>, Option<WriteId>);
-
-/// A stretch of constant pace, by its end.
+/// A span of constant pace. It begins where the previous one ends.
 #[derive(Clone, Copy, Debug, Default)]
 struct Segment {
     end_us: u64,
@@ -93,14 +89,14 @@ struct Hop {
 }
 
 impl Pacing {
-    /// The pacing of a run, as far as it is known.
+    /// Returns the pacing of a run, as far as it is simulated.
     pub fn of(run: &dyn Run) -> Self {
         let mut pacing = Pacing::default();
         pacing.update(&[run]);
         pacing
     }
 
-    /// A pacing for two runs with this alignment. It has not read their records yet.
+    /// Returns a pacing for two runs with this alignment. It has not read their records yet.
     pub fn aligned(alignment: Alignment) -> Self {
         Pacing {
             alignment,
@@ -108,236 +104,200 @@ impl Pacing {
         }
     }
 
-    /// The pacing of a whole run, in which the episode between two moments is slow enough to follow.
+    /// Returns the pacing of a whole run, in which the episode between two times is slow enough to follow.
     pub fn of_episode(run: &dyn Run, from: SimTime, until: SimTime) -> Self {
-        let ([mut slowdown, least, most], mut pacing) = (SLOWDOWN, Pacing::default());
-        // A wait in vain has little to show.
-        let times_out = run.records().iter().any(|record| {
-            record.at == until
-                && matches!(
-                    record.kind,
-                    Kind::Ended {
-                        outcome: Outcome::Unknown,
-                        ..
-                    }
-                )
+        // An episode that ends in a timeout has little to show.
+        let ends_in_timeout = run.records().iter().any(|record| match record.kind {
+            Kind::Ended { outcome, .. } => record.at == until && outcome == Outcome::Unknown,
+            _ => false,
         });
-        let longest_ms = EPISODE_MS[usize::from(!times_out)];
+        let length_ms_max = if ends_in_timeout {
+            EPISODE_MS_MIN
+        } else {
+            EPISODE_MS_MAX
+        };
         let mut holds = holds(run);
         holds.retain(|hold| (from.0..until.0).contains(&hold.span_us.start));
-        // Silence does not scale with the hops, so one correction may not be enough.
+        // The slowdown is corrected until the length is within its limits. Silence does not scale, so once may not be enough.
+        let (mut slowdown, mut pacing) = (SLOWDOWN_DEFAULT, Pacing::default());
         for _ in 0..4 {
             pacing = Pacing {
-                replayed_us: from.0..until.0,
+                episode_us: from.0..until.0,
                 slowdown,
                 holds: holds.clone(),
                 ..Pacing::default()
             };
             pacing.update(&[run]);
-            let screen_ms = |span_us: &Range<u64>| {
+            let duration_ms = |span_us: &Range<u64>| {
                 pacing.screen_ms(until.min(SimTime(span_us.end)))
                     - pacing.screen_ms(SimTime(span_us.start))
             };
-            // The holds come on top, or they would rush the payment.
-            let held_ms: f64 = holds.iter().map(|hold| screen_ms(&hold.span_us)).sum();
-            let length_ms = (screen_ms(&pacing.replayed_us) - held_ms).max(1.0);
-            let factor = length_ms.clamp(EPISODE_MS[0], longest_ms) / length_ms;
-            if (factor - 1.0).abs() < 0.01 {
+            // The holds don't count towards the length, or they would rush the payment.
+            let holds_ms: f64 = holds.iter().map(|hold| duration_ms(&hold.span_us)).sum();
+            let length_ms = (duration_ms(&pacing.episode_us) - holds_ms).max(1.0);
+            let correction = length_ms.clamp(EPISODE_MS_MIN, length_ms_max) / length_ms;
+            if (correction - 1.0).abs() < 0.01 {
                 break;
             }
-            slowdown = (slowdown * factor).clamp(least, most);
+            slowdown = (slowdown * correction).clamp(SLOWDOWN_MIN, SLOWDOWN_MAX);
         }
         pacing
     }
 
-    /// Whether it was made [for an episode](Self::of_episode).
+    /// Whether this pacing was made [for an episode](Self::of_episode).
     pub fn has_episode(&self) -> bool {
-        !self.replayed_us.is_empty()
+        !self.episode_us.is_empty()
     }
 
-    /// Where the cursor is at a moment of the run with this number.
-    pub(super) fn cursor(&self, run: usize, at: SimTime) -> SimTime {
+    /// Reads the records that are new since the last call. If these are other runs than then, it starts again.
+    pub fn update(&mut self, runs: &[&dyn Run]) {
+        self.is_steady = matches!(runs, [run] if DisplayOptions::of(run.scenario()).steady_clock);
+        if self.is_steady {
+            return;
+        }
+        let is_same_run = |(run, last): (&&dyn Run, &Option<Record>)| {
+            last.is_none_or(|last| run.records().get(last.seq.index()) == Some(&last))
+        };
+        if runs.len() != self.last_read.len() || !runs.iter().zip(&self.last_read).all(is_same_run)
+        {
+            *self = Pacing {
+                last_read: vec![None; runs.len()],
+                episode_us: self.episode_us.clone(),
+                slowdown: self.slowdown,
+                holds: std::mem::take(&mut self.holds),
+                ..Pacing::aligned(std::mem::take(&mut self.alignment))
+            };
+        }
+        // Undoes the provisional end of the last call.
+        self.segments.truncate(self.final_count.saturating_sub(1));
+        self.segments
+            .extend((self.final_count > 0).then_some(self.last_final));
+
+        while let Some((run, record)) = self.next_record(runs) {
+            self.last_read[run] = Some(*record);
+            let sent_us = self.cursor_at(run, record.at).0;
+            self.begin_holds(sent_us);
+            let mut flight_us = hop_us(record, runs[run].scenario());
+            if self.episode_us.contains(&record.at.0) {
+                flight_us = self.episode_filter.adjust_hop(record, flight_us);
+            }
+            if let Some(flight_us) = flight_us {
+                let end_us = self.cursor_at(run, record.at.after_us(flight_us)).0;
+                let span_us = sent_us..end_us.max(sent_us + 1);
+                self.add_hop(span_us, flight_us, BUSY_HOPS * runs.len());
+            }
+        }
+        (self.final_count, self.last_final) = (self.segments.len(), self.last_segment());
+
+        // The rest is provisional, until more records are known.
+        let known_us = runs.iter().enumerate().map(|(index, run)| {
+            let known_until = match run.ended() {
+                Some((_, end)) => end,
+                None => run.records().last().map_or(SimTime::ZERO, |last| last.at),
+            };
+            self.cursor_at(index, known_until).0
+        });
+        let in_flight = self.in_flight.clone();
+        let last_arrival_us = in_flight.last().map_or(0, |hop| hop.end_us);
+        let until_us = known_us.fold(last_arrival_us, u64::max);
+        self.extend_to(until_us);
+        self.in_flight = in_flight;
+    }
+
+    /// Returns the screen time of a simulated time.
+    pub fn screen_ms(&self, at: SimTime) -> f64 {
+        let index = self
+            .segments
+            .partition_point(|segment| segment.end_us <= at.0);
+        let (previous, ms_per_us) = self.previous_and_pace(index);
+        previous.end_ms + (at.0 - previous.end_us) as f64 * ms_per_us
+    }
+
+    /// Returns the simulated time at a screen time.
+    pub fn moment(&self, screen_ms: f64) -> SimTime {
+        let index = self
+            .segments
+            .partition_point(|segment| segment.end_ms <= screen_ms);
+        let (previous, ms_per_us) = self.previous_and_pace(index);
+        // Without the small addition, rounding could turn the screen time of a microsecond into the microsecond before it.
+        let offset_us = (screen_ms - previous.end_ms) / ms_per_us + 0.001;
+        SimTime(previous.end_us.saturating_add(offset_us as u64))
+    }
+
+    /// Returns the times after `at` at which the pace changes, in order.
+    pub fn changes_after(&self, at: SimTime) -> impl Iterator<Item = SimTime> {
+        let index = self
+            .segments
+            .partition_point(|segment| segment.end_us <= at.0);
+        self.segments[index..]
+            .iter()
+            .map(|segment| SimTime(segment.end_us))
+    }
+
+    /// Returns the cursor position at a time of the run with this index.
+    pub(super) fn cursor_at(&self, run: usize, at: SimTime) -> SimTime {
         match run {
             0 => at,
             _ => self.alignment.cursor(at),
         }
     }
 
-    /// Takes in the records that are new since the last call. If it is shown other runs, it starts again.
-    pub fn update(&mut self, runs: &[&dyn Run]) {
-        self.is_steady = matches!(runs, [run] if DisplayOptions::of(run.scenario()).steady_clock);
-        if self.is_steady {
-            return;
+    /// Returns the segment before the one with this index, and the pace after it.
+    fn previous_and_pace(&self, index: usize) -> (Segment, f64) {
+        let previous = self.segments[..index].last().copied().unwrap_or_default();
+        match self.segments.get(index) {
+            Some(segment) => (previous, segment.ms_per_us),
+            None if self.is_steady => (previous, STEADY_MS_PER_US),
+            None => (previous, EVEN_MS_PER_US),
         }
-        let is_same = |(run, (count, last)): (&&dyn Run, &(usize, Option<Record>))| {
-            last.is_none() || run.records().get(count - 1) == last.as_ref()
-        };
-        if runs.len() != self.read.len() || !runs.iter().zip(&self.read).all(is_same) {
-            *self = Pacing {
-                replayed_us: self.replayed_us.clone(),
-                slowdown: self.slowdown,
-                holds: std::mem::take(&mut self.holds),
-                ..Pacing::aligned(std::mem::take(&mut self.alignment))
-            };
-            self.read.resize(runs.len(), (0, None));
-        }
-        let (count, last) = self.settled;
-        self.segments.truncate(count.saturating_sub(1));
-        self.segments.extend((count > 0).then_some(last));
-        while let Some((number, record)) = self.next_record(runs) {
-            self.read[number] = (record.seq.index() + 1, Some(*record));
-            self.begin_holds(self.cursor(number, record.at).0);
-            if let Some(flight_us) = self.wanted_us(record, runs[number].scenario()) {
-                let sent_us = self.cursor(number, record.at).0;
-                let end_us = self.cursor(number, record.at.after_us(flight_us)).0;
-                let span = (sent_us, end_us.max(sent_us + 1));
-                self.add_hop(span, flight_us, BUSY_HOPS * runs.len());
-            }
-        }
-        self.settled = (self.segments.len(), self.last());
-
-        // The rest holds only until more records are known.
-        let known_us = runs.iter().enumerate().map(|(number, run)| {
-            let known = match run.ended() {
-                Some((_, end)) => end,
-                None => run.records().last().map_or(SimTime::ZERO, |last| last.at),
-            };
-            self.cursor(number, known).0
-        });
-        let on_wire = self.on_wire.clone();
-        let landed_us = on_wire.last().map_or(0, |hop| hop.end_us);
-        let until_us = known_us.fold(landed_us, u64::max);
-        self.extend_to(until_us);
-        self.on_wire = on_wire;
     }
 
-    /// When a moment is on the screen.
-    pub fn screen_ms(&self, at: SimTime) -> f64 {
-        let next = self.segments.partition_point(|of| of.end_us <= at.0);
-        let (start, ms_per_us) = self.segment(next);
-        start.end_ms + (at.0 - start.end_us) as f64 * ms_per_us
-    }
-
-    /// The moment that is on the screen at a time.
-    pub fn moment(&self, screen_ms: f64) -> SimTime {
-        let next = self.segments.partition_point(|of| of.end_ms <= screen_ms);
-        let (start, ms_per_us) = self.segment(next);
-        // Without the small addition, rounding could turn the screen time of a moment into the moment before it.
-        let within_us = (screen_ms - start.end_ms) / ms_per_us + 0.001;
-        SimTime(start.end_us.saturating_add(within_us as u64))
-    }
-
-    /// The moments after `at` at which the pace changes, in order.
-    pub fn changes_after(&self, at: SimTime) -> impl Iterator<Item = SimTime> {
-        let next = self.segments.partition_point(|of| of.end_us <= at.0);
-        self.segments[next..].iter().map(|of| SimTime(of.end_us))
-    }
-
-    /// The segment before the one with this number, and the pace after it.
-    fn segment(&self, number: usize) -> (Segment, f64) {
-        let before = number.checked_sub(1).map(|before| self.segments[before]);
-        let own = self.segments.get(number);
-        let ms_per_us = own.map_or(
-            if self.is_steady {
-                STEADY_MS_PER_US
-            } else {
-                EVEN_MS_PER_US
-            },
-            |own| own.ms_per_us,
-        );
-        (before.unwrap_or_default(), ms_per_us)
-    }
-
-    fn last(&self) -> Segment {
+    fn last_segment(&self) -> Segment {
         self.segments.last().copied().unwrap_or_default()
     }
 
-    /// The earliest record that was not read yet, and the number of its run. `None` if a run may still get an earlier
-    /// one.
+    /// Returns the earliest unread record, and the index of its run. Returns `None` if a run may still get an earlier one.
     fn next_record<'a>(&self, runs: &[&'a dyn Run]) -> Option<(usize, &'a Record)> {
         let mut earliest: Option<(usize, &Record, SimTime)> = None;
-        for (number, run) in runs.iter().enumerate() {
-            match run.records().get(self.read[number].0) {
+        for (index, run) in runs.iter().enumerate() {
+            let next = self.last_read[index].map_or(0, |last| last.seq.index() + 1);
+            match run.records().get(next) {
                 Some(record) => {
-                    let at = self.cursor(number, record.at);
-                    if earliest.is_none_or(|(.., other)| at < other) {
-                        earliest = Some((number, record, at));
+                    let at = self.cursor_at(index, record.at);
+                    if earliest.is_none_or(|(.., earliest_at)| at < earliest_at) {
+                        earliest = Some((index, record, at));
                     }
                 }
                 None if run.ended().is_none() => return None,
                 None => {}
             }
         }
-        earliest.map(|(number, record, _)| (number, record))
+        earliest.map(|(index, record, _)| (index, record))
     }
 
-    /// As [`hop_us`]. In an episode, a fault counts as a hop, while votes and repeated messages don't.
-    fn wanted_us(&mut self, record: &Record, scenario: &Scenario) -> Option<u64> {
-        let flight_us = hop_us(record, scenario);
-        if !self.replayed_us.contains(&record.at.0) {
-            return flight_us;
-        }
-        let Some(Message {
-            from,
-            to,
-            kind,
-            carries,
-            ..
-        }) = Message::of(record)
-        else {
-            if matches!(record.kind, Kind::Healed { .. } | Kind::Restarted { .. }) {
-                self.shown.clear();
-                self.is_repaired = true;
-            }
-            match record.kind {
-                Kind::Promoted { .. } => self.is_leader_idle = true,
-                Kind::Invoked { .. } => self.is_leader_idle = false,
-                _ => {}
-            }
-            return flight_us.or((is_cluster_change(&record.kind)
-                || matches!(record.kind, Kind::FellBack { .. }))
-            .then_some(BEAT_US));
-        };
-        let key = (from, to, kind, carries.op, carries.write);
-        let is_about_data = if kind == MessageKind::Ack {
-            !self.is_leader_idle
-        } else {
-            carries.op.is_some() || carries.write.is_some()
-        };
-        // The stage leaves out what a new leader sends to the old one in vain.
-        let is_hidden =
-            (kind, to) == (MessageKind::Append, Place::Node(NodeId(0))) && !self.is_repaired;
-        if is_hidden || !is_about_data || self.shown.contains(&key) {
-            return None;
-        }
-        self.shown.push(key);
-        flight_us
-    }
-
-    /// Adds a hop between two places of the cursor. It takes `flight_us` by the clock of its own run.
-    fn add_hop(&mut self, (sent_us, end_us): (u64, u64), flight_us: u64, busy_hops: usize) {
+    /// Adds a hop between two cursor positions. It takes `flight_us` by the clock of its own run.
+    fn add_hop(&mut self, span_us: Range<u64>, flight_us: u64, busy_hops: usize) {
+        let (sent_us, end_us) = (span_us.start, span_us.end);
         self.extend_to(sent_us);
-        self.recent_us.push_back(sent_us);
-        let is_full = self.recent_us.len() > busy_hops;
-        let oldest_us = is_full.then(|| self.recent_us.pop_front()).flatten();
-        let is_busy = oldest_us.is_some_and(|oldest_us| sent_us - oldest_us < BUSY_US);
+        self.recent_hops_us.push_back(sent_us);
+        let is_full = self.recent_hops_us.len() > busy_hops;
+        let oldest_us = is_full.then(|| self.recent_hops_us.pop_front()).flatten();
+        let is_busy = oldest_us.is_some_and(|oldest_us| sent_us - oldest_us < BUSY_WINDOW_US);
+
         let length_us = (end_us - sent_us) as f64;
         let mut wanted_ms = (flight_us as f64 * HOP_MS_PER_US).clamp(HOP_MS_MIN, HOP_MS_MAX);
-        if self.replayed_us.contains(&sent_us) {
+        if self.episode_us.contains(&sent_us) {
             wanted_ms *= self.slowdown;
         }
-        let hop = Hop {
-            end_us,
-            ms_per_us: if is_busy {
-                EVEN_MS_PER_US.min(HOP_MS_MAX / length_us)
-            } else {
-                wanted_ms / length_us
-            },
+        let ms_per_us = if is_busy {
+            EVEN_MS_PER_US.min(HOP_MS_MAX / length_us)
+        } else {
+            wanted_ms / length_us
         };
-        self.put_on_wire(hop);
+        self.insert_in_flight(Hop { end_us, ms_per_us });
     }
 
-    /// Treats the holds that begin up to a place of the cursor as hops.
+    /// Treats the holds that begin up to a cursor position as hops.
     fn begin_holds(&mut self, until_us: u64) {
         while let Some(Hold { span_us, ms_per_us }) = self.holds.get(self.holds_begun).cloned()
             && span_us.start <= until_us
@@ -345,34 +305,35 @@ impl Pacing {
             self.holds_begun += 1;
             self.extend_to(span_us.start);
             let end_us = span_us.end;
-            self.put_on_wire(Hop { end_us, ms_per_us });
+            self.insert_in_flight(Hop { end_us, ms_per_us });
         }
     }
 
-    fn put_on_wire(&mut self, hop: Hop) {
-        let covers = |a: &Hop, b: &Hop| a.end_us >= b.end_us && a.ms_per_us >= b.ms_per_us;
-        if !self.on_wire.iter().any(|other| covers(other, &hop)) {
-            self.on_wire.retain(|other| !covers(&hop, other));
-            let place = self.on_wire.partition_point(|of| of.end_us < hop.end_us);
-            self.on_wire.insert(place, hop);
+    fn insert_in_flight(&mut self, hop: Hop) {
+        if !self.in_flight.iter().any(|other| other.covers(hop)) {
+            self.in_flight.retain(|other| !hop.covers(*other));
+            let index = self
+                .in_flight
+                .partition_point(|other| other.end_us < hop.end_us);
+            self.in_flight.insert(index, hop);
         }
     }
 
-    /// Adds segments up to a moment. The slowest hop on the wire sets the pace.
+    /// Adds segments up to a cursor position. The slowest hop in flight sets the pace.
     fn extend_to(&mut self, until_us: u64) {
-        while let Some(hop) = self.on_wire.first().copied() {
-            self.push(hop.end_us.min(until_us), hop.ms_per_us);
+        while let Some(hop) = self.in_flight.first().copied() {
+            self.push_segment(hop.end_us.min(until_us), hop.ms_per_us);
             if hop.end_us > until_us {
                 return;
             }
-            self.on_wire.remove(0);
+            self.in_flight.remove(0);
         }
-        let silence_us = until_us.saturating_sub(self.last().end_us) as f64;
-        self.push(until_us, EVEN_MS_PER_US.min(SILENCE_MS_MAX / silence_us));
+        let silence_us = until_us.saturating_sub(self.last_segment().end_us) as f64;
+        self.push_segment(until_us, EVEN_MS_PER_US.min(SILENCE_MS_MAX / silence_us));
     }
 
-    fn push(&mut self, end_us: u64, ms_per_us: f64) {
-        let last = self.last();
+    fn push_segment(&mut self, end_us: u64, ms_per_us: f64) {
+        let last = self.last_segment();
         if end_us <= last.end_us {
             return;
         }
@@ -387,34 +348,9 @@ impl Pacing {
     }
 }
 
-/// If a hop begins with a record: how long it is on the wire, in microseconds.
-pub fn hop_us(record: &Record, scenario: &Scenario) -> Option<u64> {
-    let flight_us = match record.kind {
-        // A message that is held up arrives later than its sending said.
-        Kind::Delayed { ends } => ends.0.saturating_sub(record.at.0),
-        _ => {
-            let message = Message::of(record)?;
-            // Copies compare their data again and again. Only the answer that they differ matters.
-            let is_routine = message.kind == MessageKind::Compare
-                || is_chatter(message.kind, message.carries.op.is_none());
-            if is_routine || !is_drawn(&message, scenario) {
-                return None;
-            }
-            // A lost message goes only half of its way.
-            message.flight_us / if message.lost { 2 } else { 1 }
-        }
-    };
-    (flight_us > 0).then_some(flight_us)
-}
-
-/// Whether the stage shows a message. If it leaves out the proxy, it leaves out the way from a client to it too.
-fn is_drawn(message: &Message, scenario: &Scenario) -> bool {
-    let Some(proxy) = scenario.structure.proxy() else {
-        return true;
-    };
-    let is_to_or_from_it = matches!(
-        (message.from, message.to),
-        (Place::Client(_), Place::Node(node)) | (Place::Node(node), Place::Client(_)) if node == proxy
-    );
-    !is_to_or_from_it || draws_proxy(scenario)
+impl Hop {
+    /// Whether `other` asks for nothing more: it ends no later, and is no slower.
+    fn covers(self, other: Hop) -> bool {
+        self.end_us >= other.end_us && self.ms_per_us >= other.ms_per_us
+    }
 }

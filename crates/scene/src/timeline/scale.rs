@@ -1,117 +1,128 @@
-//! Where moments are on the strip.
+//! The horizontal scale of the timeline's strip, which shows operations as bars: it maps time to pixels and back.
 //!
-//! The axis is screen time, but it stretches wherever a bar would be too short for its label.
+//! The axis is screen time (playback time, see [`Pacing`]), but it stretches wherever a bar would be too short for its label.
 
 use replication::primitives::ordered::sort_by_key;
 use replication::primitives::time::SimTime;
 
 use super::Pacing;
 
-/// How often the search for the widest scale halves its interval.
-const HALVINGS: u32 = 16;
-
-/// Two places of the cursor, in microseconds, and how many pixels must be between them at least.
-pub(super) type LeastWidth = (u64, u64, f64);
+/// The number of steps in the binary search for the widest scale.
+const SEARCH_STEPS: u32 = 16;
 
 /// A piecewise linear function from screen time to pixels.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Scale {
-    /// Its corners, in order: milliseconds of screen time, and pixels.
-    pub(super) corners: Vec<(f64, f64)>,
+    /// The breakpoints, in order: milliseconds of screen time, and pixels.
+    pub(super) points: Vec<(f64, f64)>,
 }
 
-/// A span of a run, and the widths that its parts ask for.
-pub(super) struct ScaleDemands {
-    /// The places of the cursor that the demands name, in order: in microseconds, and in milliseconds of screen time.
-    moments: Vec<(u64, f64)>,
-    widths: Vec<LeastWidth>,
+/// The least distance in pixels between two simulated times.
+pub(super) struct MinWidth {
+    pub from_us: u64,
+    pub until_us: u64,
+    pub px: f64,
 }
 
-impl ScaleDemands {
-    /// The demands within a span. One of them must name both its ends.
-    pub fn new(pacing: &Pacing, widths: Vec<LeastWidth>) -> Self {
-        let ends = widths.iter().flat_map(|(from, until, _)| [*from, *until]);
-        let mut ends: Vec<u64> = ends.collect();
-        sort_by_key(&mut ends, |us| (0, *us));
-        ends.dedup();
-        let on_screen = |us| (us, pacing.screen_ms(SimTime(us)));
-        let moments = ends.into_iter().map(on_screen).collect();
-        ScaleDemands { moments, widths }
-    }
-
-    /// The least width of the span, in pixels.
-    pub fn width(&self) -> f64 {
-        self.width_at(0.0)
-    }
-
-    fn width_at(&self, px_per_ms: f64) -> f64 {
-        self.places(px_per_ms).pop().unwrap_or_default()
-    }
-
-    /// Where each moment is, if a millisecond gets at least this many pixels.
-    fn places(&self, px_per_ms: f64) -> Vec<f64> {
-        let mut places = vec![0.0; self.moments.len()];
-        for next in 1..places.len() {
-            let ((_, last_ms), (us, ms)) = (self.moments[next - 1], self.moments[next]);
-            let mut x = places[next - 1] + (ms - last_ms) * px_per_ms;
-            for (from_us, _, width) in self.widths.iter().filter(|it| it.1 == us && it.0 < us) {
-                let from = self.moments.partition_point(|(us, _)| us < from_us);
-                x = f64::max(x, places[from] + width);
-            }
-            places[next] = x;
-        }
-        places
-    }
-
-    /// The scale that puts the span between `left` and `right`. The rest of the run is squeezed into what is left of
-    /// `width` on both sides.
-    pub fn scale(
-        &self,
-        (left, right): (f64, f64),
-        width: f64,
-        [start_ms, end_ms]: [f64; 2],
-    ) -> Scale {
-        let room = right - left;
-        let length_ms = self.moments[self.moments.len() - 1].1 - self.moments[0].1;
-        let (mut fits, mut too_much) = (0.0, room / length_ms);
-        for _ in 0..HALVINGS {
-            let middle = f64::midpoint(fits, too_much);
-            if self.width_at(middle) <= room {
-                fits = middle
-            } else {
-                too_much = middle
-            }
-        }
-        let factor = room / self.width_at(fits).max(f64::MIN_POSITIVE);
-        let places = self.places(fits).into_iter().map(|x| left + x * factor);
-        let mut corners = vec![(start_ms, 0.0)];
-        corners.extend(self.moments.iter().map(|(_, ms)| *ms).zip(places));
-        corners.push((end_ms, width));
-        Scale { corners }
-    }
+/// The least widths of the parts of a span of time.
+pub(super) struct Constraints {
+    min_widths: Vec<MinWidth>,
+    /// The times that `min_widths` name, in order: as simulated microseconds, and as milliseconds of screen time.
+    times: Vec<(u64, f64)>,
 }
 
 impl Scale {
-    /// Where a place of the cursor is, in pixels. What comes before the strip is at its start.
-    pub fn x(&self, pacing: &Pacing, cursor: SimTime) -> f64 {
-        let start_ms = self.corners.first().map_or(0.0, |(ms, _)| *ms);
-        self.between(pacing.screen_ms(cursor).max(start_ms), |corner| corner)
+    /// Returns the pixel of a simulated time. A time before the strip is at its start.
+    pub fn x(&self, pacing: &Pacing, at: SimTime) -> f64 {
+        let start_ms = self.points.first().map_or(0.0, |(ms, _)| *ms);
+        self.interpolate(pacing.screen_ms(at).max(start_ms), |(ms, x)| (ms, x))
     }
 
-    /// The place of the cursor at a pixel.
+    /// Returns the simulated time at a pixel.
     pub fn moment(&self, pacing: &Pacing, x: f64) -> SimTime {
-        pacing.moment(self.between(x.max(0.0), |(ms, x)| (x, ms)))
+        pacing.moment(self.interpolate(x.max(0.0), |(ms, x)| (x, ms)))
     }
 
-    /// The value at a point, if `turn` gives each corner as a point and its value.
-    fn between(&self, point: f64, turn: fn((f64, f64)) -> (f64, f64)) -> f64 {
-        let next = self.corners.partition_point(|it| turn(*it).0 <= point);
-        let corner = |number: usize| self.corners.get(number).copied().map(turn);
-        match (corner(next.saturating_sub(1)), corner(next)) {
+    /// Interpolates between the breakpoints. `orient` turns each into an input and an output, which allows both directions.
+    fn interpolate(&self, input: f64, orient: fn((f64, f64)) -> (f64, f64)) -> f64 {
+        let next = self
+            .points
+            .partition_point(|point| orient(*point).0 <= input);
+        let point = |index: usize| self.points.get(index).copied().map(orient);
+        match (point(next.saturating_sub(1)), point(next)) {
             (Some((from, low)), Some((until, high))) => {
-                low + (high - low) * (point - from) / (until - from)
+                low + (high - low) * (input - from) / (until - from)
             }
-            (last, _) => last.unwrap_or_default().1,
+            (last, _) => last.map_or(0.0, |(_, output)| output),
         }
+    }
+}
+
+impl Constraints {
+    /// One of `min_widths` must reach from the start of the span to its end.
+    pub fn new(pacing: &Pacing, min_widths: Vec<MinWidth>) -> Self {
+        let ends = min_widths
+            .iter()
+            .flat_map(|min| [min.from_us, min.until_us]);
+        let mut times_us: Vec<u64> = ends.collect();
+        sort_by_key(&mut times_us, |us| (0, *us));
+        times_us.dedup();
+        let with_screen_time = |us| (us, pacing.screen_ms(SimTime(us)));
+        let times = times_us.into_iter().map(with_screen_time).collect();
+        Constraints { min_widths, times }
+    }
+
+    /// Returns the least width of the whole span, in pixels.
+    pub fn min_width(&self) -> f64 {
+        self.width_at(0.0)
+    }
+
+    /// Returns the scale that puts the span between `left` and `right`. The rest of the run, from `start_ms` to `end_ms`, is squeezed
+    /// into what remains of `strip_width` on both sides.
+    pub fn solve(
+        &self,
+        (left, right): (f64, f64),
+        strip_width: f64,
+        [start_ms, end_ms]: [f64; 2],
+    ) -> Scale {
+        let available = right - left;
+        let ((_, first_ms), (_, last_ms)) = (self.times[0], self.times[self.times.len() - 1]);
+        // Finds the most pixels per millisecond at which the span fits.
+        let (mut fitting, mut too_large) = (0.0, available / (last_ms - first_ms));
+        for _ in 0..SEARCH_STEPS {
+            let middle = f64::midpoint(fitting, too_large);
+            if self.width_at(middle) <= available {
+                fitting = middle
+            } else {
+                too_large = middle
+            }
+        }
+        let stretch = available / self.width_at(fitting).max(f64::MIN_POSITIVE);
+        let offsets = self.offsets(fitting).into_iter();
+        let xs = offsets.map(|offset| left + offset * stretch);
+        let mut points = vec![(start_ms, 0.0)];
+        points.extend(self.times.iter().map(|(_, ms)| *ms).zip(xs));
+        points.push((end_ms, strip_width));
+        Scale { points }
+    }
+
+    fn width_at(&self, px_per_ms: f64) -> f64 {
+        self.offsets(px_per_ms).pop().unwrap_or_default()
+    }
+
+    /// Returns the distance of each of `times` from the first one, if a millisecond gets at least `px_per_ms` pixels.
+    fn offsets(&self, px_per_ms: f64) -> Vec<f64> {
+        let mut offsets = vec![0.0; self.times.len()];
+        for i in 1..offsets.len() {
+            let ((_, previous_ms), (us, ms)) = (self.times[i - 1], self.times[i]);
+            let mut offset = offsets[i - 1] + (ms - previous_ms) * px_per_ms;
+            let ends_here = |min: &&MinWidth| min.until_us == us && min.from_us < us;
+            for min in self.min_widths.iter().filter(ends_here) {
+                let from = self.times.partition_point(|(us, _)| *us < min.from_us);
+                offset = f64::max(offset, offsets[from] + min.px);
+            }
+            offsets[i] = offset;
+        }
+        offsets
     }
 }

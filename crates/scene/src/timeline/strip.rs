@@ -1,80 +1,65 @@
-//! The strip of the time line: the few operations around a moment, as labelled bars in a lane for each person.
+//! The strip of the timeline: the few operations around the cursor (the playback position), as labelled bars in a lane per client.
 //!
-//! These operations are its *window*. The rest of the run is squeezed into a margin on each side, so the strip still
-//! leads everywhere. A strip stays the same for as long as it [holds](Strip::holds) the cursor.
+//! The span of time with these operations is the strip's *window*. The rest of the run is squeezed into a margin on each side, so
+//! a click on the strip can still seek anywhere. A strip stays the same for as long as it [is valid](Strip::holds) for the cursor.
 
 use std::ops::Range;
 
 use replication::primitives::ids::ClientId;
 use replication::primitives::ordered::sort_by_key;
 use replication::primitives::time::SimTime;
-use replication::promise::Violation;
-use replication::run::Run;
-use run_index::{DisplayOptions, film_start, visible_client_count};
+use run_index::{DisplayOptions, visible_client_count};
 use text::language::tr_in;
 use text::msg;
 
-use super::Pacing;
-use super::operations::{LaneOp, STRIP_TYPE, near};
-use super::scale::{Scale, ScaleDemands};
-use crate::index::SceneIndex;
+use super::operations::{BarKind, FONT_SIZE, LaneOp, operations_near};
+use super::scale::{Constraints, MinWidth, Scale};
+use super::source::StripSource;
 use crate::shapes::label::{Face, fit, width};
 use crate::shapes::tone::Hue;
 
 /// How many operations of a run the window shows, if there is room. A run with only one more is shown whole.
-const SHOWN: usize = 5;
-/// The most lanes.
+const OPERATIONS_MAX: usize = 5;
 const LANES_MAX: usize = 4;
-/// The height that the marks need, and the least height of a lane, in pixels.
-const MARKS_HEIGHT: f64 = 16.0;
-pub(super) const LANE_HEIGHT: f64 = 17.0;
-/// The least room between two bars of a lane, and after a name, in pixels.
+/// The height that the timeline's markers need. All lengths here are in pixels.
+const MARKERS_HEIGHT: f64 = 16.0;
+pub(super) const LANE_HEIGHT_MIN: f64 = 17.0;
+/// The least space between two bars of a lane, and after a name.
 pub(super) const GAP: f64 = 4.0;
-/// The share of the strip's width that a margin has, and the limits for that, in pixels.
-const MARGIN: (f64, f64, f64) = (0.07, 20.0, 80.0);
-/// The share of the strip's width that names may have.
-const NAMES_SHARE: f64 = 0.2;
-/// In a short strip, the names may still be this wide, which is enough for five letters.
-const NAMES_WIDTH: f64 = 44.0;
-/// A bar may ask for half of the window, within these limits, in pixels.
-const BAR_WIDTH_MAX: (f64, f64) = (132.0, 220.0);
-/// What the lanes of two runs are called, and the same on a strip that is narrower than [`NARROW`] pixels.
-const RUNS: [(&str, &str); 2] = [
+/// A margin has this share of the strip's width, within limits.
+const MARGIN_SHARE: f64 = 0.07;
+const MARGIN_MIN: f64 = 20.0;
+const MARGIN_MAX: f64 = 80.0;
+/// The largest share of the strip's width for the lanes' names.
+const NAMES_SHARE_MAX: f64 = 0.2;
+/// Names may always be this wide, which is enough for five letters.
+const NAMES_WIDTH_ALLOWED: f64 = 44.0;
+/// The long and the short name of the lane of each of two runs.
+const RUN_NAMES: [(&str, &str); 2] = [
     (msg!(context: "of two runs", "First"), "1"),
     (msg!(context: "of two runs", "Second"), "2"),
 ];
-const NARROW: f64 = 320.0;
+/// A narrower strip uses the short names.
+const LONG_NAMES_WIDTH_MIN: f64 = 320.0;
 
-/// What a strip is made from.
-pub struct StripSource<'a> {
-    /// A run, or two that share a cursor.
-    pub runs: &'a [(&'a dyn Run, &'a SceneIndex)],
-    /// Their pacing.
-    pub pacing: &'a Pacing,
-    /// The last place of the cursor.
-    pub end: SimTime,
-    /// Whether a violation marks its read.
-    pub is_shown: &'a dyn Fn(&dyn Run, &Violation) -> bool,
-}
-
-/// The operations around a moment. All places are in pixels.
+/// The operations around the cursor. All positions are in pixels.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Strip {
-    /// A lane for each person, or for each of two runs. If there are too many people, those who acted last get one.
+    /// A lane for each client, or for each of two runs. If there are too many clients, those that acted last get one.
     pub lanes: Vec<StripLane>,
     /// Where the window begins. The names are before it.
     pub left: f64,
-    /// Where it ends.
+    /// Where the window ends.
     pub right: f64,
-    /// Where moments are.
+    /// The mapping between time and pixels.
     pub scale: Scale,
-    /// Whether its second lane is the run before a change, in which the cursor has no place.
+    /// Whether the second lane is the run before a change, to which the cursor does not apply.
     pub is_before_and_after: bool,
-    /// The places of the cursor for which it is good, in microseconds.
-    pub(super) held_us: Range<u64>,
+    /// The cursor positions for which the strip is valid.
+    pub(super) valid_us: Range<u64>,
 }
 
-/// The operations of a person, or of a run.
+/// The operations of a client, or of a run.
 #[derive(Clone, Debug, PartialEq)]
 pub struct StripLane {
     /// "Alice", or "First".
@@ -83,14 +68,14 @@ pub struct StripLane {
     pub bars: Vec<StripBar>,
 }
 
-/// An operation. It may reach into a margin.
+/// The bar of an operation. It may reach into a margin.
 #[derive(Clone, Debug, PartialEq)]
 pub struct StripBar {
-    /// Where it begins.
+    /// The left edge.
     pub from: f64,
-    /// Where it ends.
+    /// The right edge.
     pub until: f64,
-    /// What it is.
+    /// The kind of operation, and how it ended.
     pub kind: BarKind,
     /// The colour of the write, or of the version that a read saw.
     pub hue: Option<Hue>,
@@ -100,183 +85,160 @@ pub struct StripBar {
     pub middle: f64,
 }
 
-/// What a bar stands for.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum BarKind {
-    /// A write that was done.
-    Write,
-    /// A read that was answered.
-    Read,
-    /// A read whose answer broke a promise.
-    Broken,
-    /// An operation that was refused, or has no answer.
-    Failed,
-}
-
-/// A lane before its window is chosen: its name, and its operations near the cursor.
+/// A lane before the window is chosen: its name, and its operations near the cursor.
 type NearLane<'a> = (&'a str, Vec<LaneOp<'a>>);
 
-/// A window: it has everything between these places of the cursor, in microseconds.
-type WindowUs = (u64, u64);
+/// A span of cursor positions.
+#[derive(Clone, Copy, PartialEq)]
+struct Window {
+    from_us: u64,
+    until_us: u64,
+}
 
-/// Everything that decides which window is chosen.
-struct WindowChoice<'a> {
+/// Chooses a window, and lays out its strip.
+struct StripBuilder<'a> {
     source: &'a StripSource<'a>,
     lanes: &'a [NearLane<'a>],
-    /// The window of the whole run.
-    whole: WindowUs,
-    /// The width of the strip, and of its two margins.
+    whole_run: Window,
     width: f64,
-    margins: (f64, f64),
-}
-
-impl StripSource<'_> {
-    /// The first place of the cursor on the strip.
-    pub(super) fn start(&self) -> SimTime {
-        film_start(self.runs[0].0)
-    }
-}
-
-impl BarKind {
-    /// Its class in style sheets.
-    pub fn class(self) -> &'static str {
-        match self {
-            BarKind::Write => "op-write",
-            BarKind::Read => "op-read",
-            BarKind::Broken => "op-broken",
-            BarKind::Failed => "op-failed",
-        }
-    }
+    left_margin: f64,
+    right_margin: f64,
 }
 
 impl Strip {
-    /// The strip around a place of the cursor, for a size in pixels. If it is too low for a lane, it is only a scale.
-    pub fn around(source: &StripSource<'_>, cursor: SimTime, size: (f64, f64)) -> Strip {
-        let (lanes_max, start) = (lanes_in(size.1), source.start());
+    /// Lays out the strip around the cursor, for a size in pixels. If that is too low for a lane, the strip is only a scale.
+    pub fn around(source: &StripSource<'_>, cursor: SimTime, (width, height): (f64, f64)) -> Strip {
+        let start = source.start();
         let cursor = cursor.max(start);
-        let mut lanes = all_lanes(source, cursor, size.0 < NARROW);
+        let mut lanes = all_lanes(source, cursor, width < LONG_NAMES_WIDTH_MIN);
         for (_, ops) in &mut lanes {
             ops.retain(|op| op.until_us > start.0);
         }
-        let calm_us = keep_busiest(&mut lanes, lanes_max, cursor.0);
-        let named = |(name, _): &NearLane<'_>| width(name, Face::Plain, STRIP_TYPE) + 2.0 * GAP;
-        let names = lanes.iter().map(named).fold(0.0, f64::max);
-        let margin = (MARGIN.0 * size.0).clamp(MARGIN.1, MARGIN.2);
-        let ends = lanes.iter().filter_map(|(_, ops)| ops.last());
-        let choice = WindowChoice {
+        let lane_count = LANES_MAX.min(((height - MARKERS_HEIGHT) / LANE_HEIGHT_MIN) as usize);
+        let quiet_us = keep_busiest(&mut lanes, lane_count, cursor.0);
+
+        let last_ops = lanes.iter().filter_map(|(_, ops)| ops.last());
+        let end_us = source.end.0.max(start.0 + 1);
+        let whole_run = Window {
+            from_us: start.0,
+            until_us: last_ops.map(|op| op.until_us).fold(end_us, u64::max),
+        };
+        let (left_margin, right_margin) = margins(&lanes, width);
+        let builder = StripBuilder {
             source,
             lanes: &lanes,
-            whole: (
-                start.0,
-                ends.fold(source.end.0.max(start.0 + 1), |end, op| {
-                    end.max(op.until_us)
-                }),
-            ),
-            width: size.0,
-            margins: if lanes.is_empty() {
-                (0.0, 0.0)
-            } else {
-                (
-                    names.min(NAMES_WIDTH.max(NAMES_SHARE * size.0)).max(margin),
-                    margin,
-                )
-            },
+            whole_run,
+            width,
+            left_margin,
+            right_margin,
         };
-        let window = choice.around(cursor.0);
-        let first_us = if window.0 > start.0 { window.0 + 1 } else { 0 };
-        let after_us = Some(window.1).filter(|us| *us < choice.whole.1);
-        Strip {
-            held_us: first_us.max(calm_us.start)..after_us.unwrap_or(u64::MAX).min(calm_us.end),
-            ..choice.strip(window)
+        let window = builder.choose_window(cursor.0);
+
+        // The strip is valid within its window, and beyond each end that the window shares with the run.
+        let mut valid_us = quiet_us;
+        if window.from_us > whole_run.from_us {
+            valid_us.start = valid_us.start.max(window.from_us + 1);
         }
+        if window.until_us < whole_run.until_us {
+            valid_us.end = valid_us.end.min(window.until_us);
+        }
+        builder.build(window, valid_us)
     }
 
-    /// Whether the cursor is in the window, and nobody has acted who has no lane.
+    /// Whether the strip is still valid: the cursor is in its window, and no client without a lane has acted.
     pub fn holds(&self, cursor: SimTime) -> bool {
-        self.held_us.contains(&cursor.0)
+        self.valid_us.contains(&cursor.0)
     }
 }
 
-/// How many lanes a strip of this height has room for.
-fn lanes_in(height: f64) -> usize {
-    LANES_MAX.min(((height - MARKS_HEIGHT) / LANE_HEIGHT) as usize)
+/// Returns the widths of the left margin, which has the lanes' names, and of the right one.
+fn margins(lanes: &[NearLane<'_>], strip_w: f64) -> (f64, f64) {
+    if lanes.is_empty() {
+        return (0.0, 0.0);
+    }
+    let name_w = |(name, _): &NearLane<'_>| width(name, Face::Plain, FONT_SIZE) + 2.0 * GAP;
+    let names_w = lanes.iter().map(name_w).fold(0.0, f64::max);
+    let names_w_max = NAMES_WIDTH_ALLOWED.max(NAMES_SHARE_MAX * strip_w);
+    let margin = (MARGIN_SHARE * strip_w).clamp(MARGIN_MIN, MARGIN_MAX);
+    (names_w.min(names_w_max).max(margin), margin)
 }
 
-/// A lane for each person, or for each of two runs.
+/// Returns a lane for each client, or for each of two runs.
 fn all_lanes<'a>(source: &StripSource<'a>, cursor: SimTime, is_narrow: bool) -> Vec<NearLane<'a>> {
-    let people = |run: usize| {
-        let scenario = source.runs[run].0.scenario();
-        0..visible_client_count(scenario, DisplayOptions::of(scenario))
-    };
+    let scenario = |run: usize| source.runs[run].0.scenario();
+    let clients = |run| 0..visible_client_count(scenario(run), DisplayOptions::of(scenario(run)));
     // One more than the largest window has, because that one is its border.
-    let near = |whose| near(source, whose, cursor, SHOWN + 2);
+    let ops = |run, clients| operations_near(source, run, clients, cursor, OPERATIONS_MAX + 2);
     if source.runs.len() > 1 {
-        let of_run = |(run, (long, short))| {
+        let run_lane = |(run, (long, short))| {
             let name = if is_narrow {
                 short
             } else {
                 tr_in("of two runs", long)
             };
-            (name, near((run, people(run))))
+            (name, ops(run, clients(run)))
         };
-        return RUNS.into_iter().enumerate().map(of_run).collect();
+        return RUN_NAMES.into_iter().enumerate().map(run_lane).collect();
     }
-    let names = &source.runs[0].0.scenario().names;
-    let of_person = |it: usize| (names.client(ClientId(it as u8)), near((0, it..it + 1)));
-    people(0).map(of_person).collect()
+    let names = &scenario(0).names;
+    let client_lane = |i: usize| (names.client(ClientId(i as u8)), ops(0, i..i + 1));
+    clients(0).map(client_lane).collect()
 }
 
-/// Keeps so many lanes: those in which something happened last, or else will happen first. Returns the time around the
-/// cursor in which nothing happens in the others.
+/// Keeps `count` lanes: those in which something happened last, or else will happen first. Returns the span around the cursor in
+/// which nothing happens in the removed lanes.
 fn keep_busiest(lanes: &mut Vec<NearLane<'_>>, count: usize, cursor_us: u64) -> Range<u64> {
-    let calm = |(_, ops): &NearLane<'_>| {
+    let idle_span = |(_, ops): &NearLane<'_>| {
         let events = || ops.iter().flat_map(|op| [op.from_us, op.until_us]);
         let last = events().rfind(|us| *us <= cursor_us);
         last.unwrap_or(0)..events().find(|us| *us > cursor_us).unwrap_or(u64::MAX)
     };
-    let mut calm_us = 0..u64::MAX;
+    let mut quiet_us = 0..u64::MAX;
     if count == 0 {
         lanes.clear();
     }
     while lanes.len() > count {
-        let all = lanes.iter().map(calm).enumerate();
-        if let Some((number, its)) = all.max_by_key(|(_, it)| (cursor_us - it.start, it.end)) {
-            calm_us = calm_us.start.max(its.start)..calm_us.end.min(its.end);
-            lanes.remove(number);
+        let spans = lanes.iter().map(idle_span).enumerate();
+        let longest_idle = spans.max_by_key(|(_, idle)| (cursor_us - idle.start, idle.end));
+        if let Some((index, idle)) = longest_idle {
+            quiet_us = quiet_us.start.max(idle.start)..quiet_us.end.min(idle.end);
+            lanes.remove(index);
         }
     }
-    calm_us
+    quiet_us
 }
 
-/// The operations that are in a window, or partly so.
-fn within<'a, 'b>(ops: &'a [LaneOp<'b>], window: WindowUs) -> impl Iterator<Item = &'a LaneOp<'b>> {
-    let is_inside = move |op: &&LaneOp<'_>| op.until_us > window.0 && op.from_us < window.1;
-    ops.iter().filter(is_inside)
+/// Returns the operations that overlap a window.
+fn within<'a, 'b>(ops: &'a [LaneOp<'b>], window: Window) -> impl Iterator<Item = &'a LaneOp<'b>> {
+    ops.iter()
+        .filter(move |op| op.until_us > window.from_us && op.from_us < window.until_us)
 }
 
-impl WindowChoice<'_> {
-    /// Begins with what goes on at the cursor, and adds earlier and later operations in turn while there is room.
-    fn around(&self, cursor_us: u64) -> WindowUs {
+impl StripBuilder<'_> {
+    /// Begins with the operations at the cursor, and adds earlier and later ones in turn while they fit.
+    fn choose_window(&self, cursor_us: u64) -> Window {
         let ops = || self.lanes.iter().flat_map(|(_, ops)| ops);
         let ends = ops().map(|op| op.until_us).filter(|us| *us < cursor_us);
         let starts = ops().map(|op| op.from_us).filter(|us| *us > cursor_us);
-        // The borders that the window may have on each side. The nearest one is the last.
+        // For each side, a stack of the borders that the window may have. The top one is nearest to the cursor.
         let mut borders: [Vec<u64>; 2] = [
-            ends.chain([self.whole.0]).collect(),
-            starts.chain([self.whole.1]).collect(),
+            ends.chain([self.whole_run.from_us]).collect(),
+            starts.chain([self.whole_run.until_us]).collect(),
         ];
         for side in &mut borders {
             sort_by_key(side, |us| (0, u64::MAX - us.abs_diff(cursor_us)));
             side.dedup();
         }
-        let nearest = |side: &Vec<u64>| side[side.len() - 1];
-        let window = |borders: &[Vec<u64>; 2]| (nearest(&borders[0]), nearest(&borders[1]));
+        let window = |[left, right]: &[Vec<u64>; 2]| Window {
+            from_us: left[left.len() - 1],
+            until_us: right[right.len() - 1],
+        };
         let mut has_grown = true;
         while std::mem::take(&mut has_grown) {
             for side in 0..2 {
                 if let [.., _, border] = borders[side][..] {
                     borders[side].pop();
-                    if self.has_room(window(&borders)) {
+                    if self.fits(window(&borders)) {
                         has_grown = true
                     } else {
                         borders[side].push(border)
@@ -287,72 +249,76 @@ impl WindowChoice<'_> {
         window(&borders)
     }
 
-    fn has_room(&self, window: WindowUs) -> bool {
-        let counts = self
-            .lanes
-            .iter()
-            .map(|(_, ops)| within(ops, window).count());
-        let most = (SHOWN + usize::from(window == self.whole)) * self.source.runs.len();
+    fn fits(&self, window: Window) -> bool {
+        let ops = self.lanes.iter().flat_map(|(_, ops)| within(ops, window));
+        let ops_per_run = OPERATIONS_MAX + usize::from(window == self.whole_run);
         let (left, right) = self.edges(window);
-        counts.sum::<usize>() <= most
-            && self.demands(window, self.bar_width_max()).width() <= right - left
+        ops.count() <= ops_per_run * self.source.runs.len()
+            && self.constraints(window, self.bar_width_max()).min_width() <= right - left
     }
 
-    /// Where a window begins and ends. If nothing comes after it, it needs no margin there.
-    fn edges(&self, window: WindowUs) -> (f64, f64) {
-        let is_last = window.1 == self.whole.1;
-        let after = if is_last { 0.0 } else { self.margins.1 };
-        (self.margins.0, self.width - after)
+    /// Returns where a window begins and ends. If nothing comes after it, it needs no right margin.
+    fn edges(&self, window: Window) -> (f64, f64) {
+        let is_last = window.until_us == self.whole_run.until_us;
+        let right_margin = if is_last { 0.0 } else { self.right_margin };
+        (self.left_margin, self.width - right_margin)
     }
 
+    /// A bar may ask for half of the window's width for its label, within limits.
     fn bar_width_max(&self) -> f64 {
-        let half = 0.5 * (self.width - self.margins.0 - self.margins.1) - 2.0 * GAP;
-        half.clamp(BAR_WIDTH_MAX.0, BAR_WIDTH_MAX.1)
+        let half = 0.5 * (self.width - self.left_margin - self.right_margin) - 2.0 * GAP;
+        half.clamp(132.0, 220.0)
     }
 
-    /// What a window needs, if labels are cut short at this width.
-    fn demands(&self, window: WindowUs, width_max: f64) -> ScaleDemands {
-        let mut widths = vec![(window.0, window.1, 0.0)];
+    /// Returns the widths that the bars and the gaps of a window need, if labels are cut off at `width_max`.
+    fn constraints(&self, window: Window, width_max: f64) -> Constraints {
+        let at_least = |from_us, until_us, px| MinWidth {
+            from_us,
+            until_us,
+            px,
+        };
+        let mut widths = vec![at_least(window.from_us, window.until_us, 0.0)];
         for (_, ops) in self.lanes {
-            let mut free_us = window.0;
+            let mut previous_end_us = window.from_us;
             for op in within(ops, window) {
-                let (from_us, until_us) = (op.from_us.max(window.0), op.until_us.min(window.1));
-                let width = op
-                    .look(self.source, self.bar_width_max())
-                    .width
-                    .min(width_max);
-                widths.extend([(free_us, from_us, GAP), (from_us, until_us, width)]);
-                free_us = until_us;
+                let from_us = op.from_us.max(window.from_us);
+                let until_us = op.until_us.min(window.until_us);
+                let label_w = op.content(self.source, self.bar_width_max()).width;
+                widths.push(at_least(previous_end_us, from_us, GAP));
+                widths.push(at_least(from_us, until_us, label_w.min(width_max)));
+                previous_end_us = until_us;
             }
-            widths.push((free_us, window.1, GAP));
+            widths.push(at_least(previous_end_us, window.until_us, GAP));
         }
-        ScaleDemands::new(self.source.pacing, widths)
+        Constraints::new(self.source.pacing, widths)
     }
 
-    fn strip(&self, window: WindowUs) -> Strip {
-        let pacing = self.source.pacing;
+    fn build(&self, window: Window, valid_us: Range<u64>) -> Strip {
+        let (pacing, Window { from_us, until_us }) = (self.source.pacing, self.whole_run);
         let (left, right) = self.edges(window);
-        let whole_ms = [self.whole.0, self.whole.1].map(|us| pacing.screen_ms(SimTime(us)));
-        // Long labels get the room that is left.
+        let whole_run_ms = [from_us, until_us].map(|us| pacing.screen_ms(SimTime(us)));
+        // Long labels get the space that is left.
         let wider = [2.0, 1.5, 1.2].map(|factor| factor * self.bar_width_max());
-        let fits = |width_max: &f64| self.demands(window, *width_max).width() <= right - left;
+        let fits =
+            |width_max: &f64| self.constraints(window, *width_max).min_width() <= right - left;
         let width_max = wider.into_iter().find(fits).unwrap_or(self.bar_width_max());
-        let scale = (self.demands(window, width_max)).scale((left, right), self.width, whole_ms);
+        let constraints = self.constraints(window, width_max);
+        let scale = constraints.solve((left, right), self.width, whole_run_ms);
         let bar = |op: &LaneOp<'_>| {
-            let look = op.look(self.source, self.bar_width_max());
+            let content = op.content(self.source, self.bar_width_max());
             let [from, until] = [op.from_us, op.until_us].map(|us| scale.x(pacing, SimTime(us)));
-            let (first, last) = (from.max(left), until.min(right));
+            let (label_left, label_right) = (from.max(left), until.min(right));
             StripBar {
                 from,
                 until,
-                kind: look.kind,
-                hue: look.hue,
-                label: look.label(last - first),
-                middle: first.midpoint(last),
+                kind: content.kind,
+                hue: content.hue,
+                label: content.label(label_right - label_left),
+                middle: label_left.midpoint(label_right),
             }
         };
         let lane = |(name, ops): &NearLane<'_>| StripLane {
-            name: fit(name, Face::Plain, STRIP_TYPE, left - GAP),
+            name: fit(name, Face::Plain, FONT_SIZE, left - GAP),
             bars: within(ops, window).map(bar).collect(),
         };
         Strip {
@@ -361,7 +327,7 @@ impl WindowChoice<'_> {
             right,
             scale,
             is_before_and_after: false,
-            held_us: 0..0,
+            valid_us,
         }
     }
 }

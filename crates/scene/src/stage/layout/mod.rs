@@ -1,14 +1,15 @@
-//! The positions of everything on the stage. They depend only on the cast and the size.
+//! The layout of the stage, the picture of nodes and clients that wires connect: a rectangle in pixels for everything on it.
 //!
-//! So nothing moves during a run: after a failover, only the crown and the wires do. The layout tries each level of
-//! sizes, the largest first, and takes the first one at which everything fits.
+//! A layout depends only on the scenario's [`Cast`] and the stage's size. So nothing moves during a run: a failover changes only
+//! the crown and the wires. [`Layout::of`] tries each level of [`Sizes`], the largest first, until everything fits.
 
 mod arrange;
-mod cast;
-mod parts;
+mod clients;
+mod footprints;
+mod plan;
 mod routes;
-mod seats;
 mod sizes;
+mod spec;
 mod top_down;
 
 use std::cell::RefCell;
@@ -16,28 +17,28 @@ use std::cell::RefCell;
 use replication::primitives::ids::Place;
 
 use crate::shapes::geometry::{Curve, Rect};
+use arrange::arrange;
 
-pub use cast::Cast;
 pub(crate) use sizes::is_phone;
 pub use sizes::{Sizes, TARGET};
+pub use spec::Cast;
 
-/// The smallest size that is laid out. A smaller stage shows only a part of this one.
-const LEAST: (f64, f64) = (240.0, 200.0);
-
-/// The most copies that stand in one line.
-const LINE_MAX: usize = 7;
-
-/// The last level that is tried. The largest cast fits on the smallest stage before it.
+/// The smallest size that is laid out. A smaller stage shows only a part of that layout.
+const WIDTH_MIN: f64 = 240.0;
+const HEIGHT_MIN: f64 = 200.0;
+/// The most replicas in one row or column. More count as a crowd.
+const REPLICAS_IN_LINE_MAX: usize = 7;
+/// The last level of sizes that is tried. The largest scenario fits on the smallest stage at an earlier one.
 const LEVEL_MAX: usize = 30;
 
 /// The positions and sizes of everything on the stage.
 #[derive(Clone, Debug, Default)]
 pub struct Layout {
-    /// Who is there.
+    /// What is laid out.
     pub cast: Cast,
-    /// How large things are.
+    /// The sizes of fonts, gaps and parts.
     pub sizes: Sizes,
-    /// The stage.
+    /// The whole stage.
     pub stage: Rect,
     /// The replicas, followed by the proxy or the failover managers.
     pub nodes: Vec<Stand>,
@@ -45,47 +46,42 @@ pub struct Layout {
     pub people: Vec<Seat>,
     /// The background of each region, if there are several.
     pub grounds: Vec<Rect>,
-    /// Without a leader: the room for the bars of W and R, above everything else.
+    /// Leaderless only: the area for the bars of the write and read quorums, above everything else.
     pub bars: Rect,
-    /// Whether the people, the leader and its followers stand from top to bottom.
+    /// Whether the clients, the leader and its followers are stacked from top to bottom, as on a phone.
     pub is_top_down: bool,
-    /// The routes that were asked for so far, by the numbers of both ends.
-    routes: RefCell<Vec<Option<Curve>>>,
+    /// The results of [`Layout::route`] so far, indexed by the ranks of both endpoints.
+    route_cache: RefCell<Vec<Option<Curve>>>,
 }
 
-/// Where a node is.
+/// The rectangles of a node.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Stand {
-    /// Its cylinder, or its box.
+    /// The cylinder of a replica, or the box of a proxy or a manager.
     pub body: Rect,
-    /// The room for its name and its log.
+    /// The area for the name and the log.
     pub notes: Rect,
-    /// Whether that room is to the right of the body. If not, it is below.
+    /// Whether `notes` is to the right of the body. Otherwise it is below.
     pub is_beside: bool,
-    /// The room for what it waits for. Only the first leaders have any.
+    /// The area for the slots that fill as replicas acknowledge a write. Empty unless the node leads at the start.
     pub wait: Rect,
-    /// Without a leader: the room for its two marks, below its name.
+    /// Leaderless only: the area for the marks "stored" and "answered", below the name.
     pub marks: Rect,
 }
 
-/// Where a client is.
+/// The rectangles of a client.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Seat {
-    /// The square around its circle.
+    /// The square around the client's circle.
     pub body: Rect,
-    /// The line of its name.
+    /// The line for the name.
     pub name: Rect,
-    /// Its screen.
+    /// The screen, which shows what the client has read.
     pub screen: Rect,
-    /// Its two buttons.
+    /// The area for the two buttons.
     pub buttons: Rect,
-    /// The room for the slots of its write.
+    /// The area for the slots that fill as replicas acknowledge the client's write.
     pub wait: Rect,
-}
-
-/// Whether a stage is as low as that of a figure in a course page.
-fn is_low(stage: Rect) -> bool {
-    stage.w > 2.0 * stage.h
 }
 
 impl PartialEq for Layout {
@@ -95,40 +91,55 @@ impl PartialEq for Layout {
 }
 
 impl Layout {
-    /// The layout of a cast on a stage.
-    pub fn of(cast: Cast, width: f64, height: f64) -> Layout {
-        let stage = Rect::new(0.0, 0.0, width.max(LEAST.0), height.max(LEAST.1));
-        if let Some(layout) = top_down::layout(cast, stage) {
+    /// Lays out `spec` on a stage of this size.
+    pub fn of(spec: Cast, width: f64, height: f64) -> Layout {
+        let stage = Rect::new(0.0, 0.0, width.max(WIDTH_MIN), height.max(HEIGHT_MIN));
+        if let Some(layout) = top_down::layout(spec, stage) {
             return layout;
         }
-        // Each region has only a part of the stage, and the largest sizes would leave no room for its wires.
-        // Two leaders fill a desk. On a low stage, they leave room for their conflicts.
-        let mut level = match (cast.regions > 1 && !is_phone(stage.w), cast.is_a_pair()) {
-            (false, _) => 0,
-            (true, true) if stage.h < 340.0 => 4,
-            (true, true) if stage.w > 900.0 => 0,
-            (true, _) => 2,
-        };
+        let is_wide = stage.w >= 1.25 * stage.h && !is_phone(stage.w);
+        let mut level = first_level(&spec, stage);
         loop {
             let sizes = Sizes::at(level, stage.w);
-            let is_wide = stage.w >= 1.25 * stage.h && !is_phone(stage.w);
-            // Before the type shrinks, a crowd on a low stage tries a row in place of a column.
-            let has_row = is_wide && is_low(stage) && sizes.is_compact && cast.regions <= 1;
-            for has_column in [is_wide, false].into_iter().take(1 + usize::from(has_row)) {
-                let (layout, fits) = arrange::at(cast, sizes, stage, has_column);
-                if fits || level == LEVEL_MAX {
-                    return layout;
+            let plan = arrange(spec, sizes, stage, is_wide);
+            if plan.fits || level == LEVEL_MAX {
+                return plan.layout;
+            }
+            // Before the fonts shrink, a flat stage tries its clients in a row instead of a column.
+            if is_wide && is_flat(stage) && sizes.is_compact && spec.regions <= 1 {
+                let plan = arrange(spec, sizes, stage, false);
+                if plan.fits {
+                    return plan.layout;
                 }
             }
             level += 1;
         }
     }
 
-    /// The rectangle of a cylinder, a box or a circle; `None` for a proxy that is not drawn.
+    /// Returns the rectangle of a node's or a client's body, or `None` for a proxy that is not drawn.
     pub fn body(&self, place: Place) -> Option<Rect> {
         match place {
             Place::Node(node) => Some(self.nodes.get(usize::from(node.0))?.body),
             Place::Client(client) => Some(self.people.get(usize::from(client.0))?.body),
         }
     }
+}
+
+/// Returns the first level of sizes to try. A higher level has smaller sizes.
+fn first_level(spec: &Cast, stage: Rect) -> usize {
+    let fills_desktop = spec.is_leader_pair() && stage.w > 900.0;
+    if spec.regions <= 1 || is_phone(stage.w) {
+        0
+    } else if spec.is_leader_pair() && stage.h < 340.0 {
+        4 // Leaves room for the conflicts of the two leaders.
+    } else if fills_desktop {
+        0
+    } else {
+        2 // A region has only a part of the stage, so the largest sizes would leave no room for its wires.
+    }
+}
+
+/// Whether a stage is over twice as wide as it is high, like a figure in a course page.
+fn is_flat(stage: Rect) -> bool {
+    stage.w > 2.0 * stage.h
 }

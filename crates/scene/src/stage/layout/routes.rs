@@ -1,4 +1,7 @@
-//! The curve between two places, which their wire and their messages follow.
+//! Wire routing: the curve between two places (nodes or clients) on the stage, which their wire and their messages follow.
+//!
+//! A route is a quadratic Bézier curve, so only its control point, the *bend*, has to be chosen. The search gives each of a list
+//! of candidate bends a cost for the obstacles that its curve crosses, and takes the cheapest.
 
 use replication::primitives::ids::{NodeId, Place};
 use run_index::Message;
@@ -6,49 +9,63 @@ use run_index::Message;
 use super::{Layout, is_phone};
 use crate::shapes::geometry::{Curve, Point, Rect, length};
 
-/// At how many points a curve is checked for things in its way.
+/// At how many points a curve is checked for obstacles.
 const SAMPLES: u8 = 40;
-
-/// How many numbers there are for nodes, and how many for all places.
+/// How many [ranks](Layout::rank) there are for nodes, and for all places.
 const NODES_MAX: usize = 16;
 const PLACES_MAX: usize = 28;
+/// The cost of a pixel of wire that runs through an obstacle, and of one where only a message on it would touch the obstacle.
+const CROSSING_COST: f64 = 12.0;
+const GRAZING_COST: f64 = 0.7;
+/// The cost of not taking the preferred bend.
+const ALTERNATIVE_COST: f64 = 20.0;
+/// The cost of a wire between close neighbours that has no room for a message.
+const CRAMPED_COST: f64 = 200.0;
+/// From this stage width on, a column of followers is so far away that their wires pass below the leader's slots.
+const FAN_WIDTH_MIN: f64 = 1000.0;
+/// Candidate bends, as shares of the horizontal and the vertical way from the start to the end.
+#[rustfmt::skip]
+const BENDS: [(f64, f64); 13] = [
+    (0.5, 0.5), (0.5, 0.75), (0.5, 0.25), (0.25, 0.75), (0.75, 0.25), (0.0, 1.0), (0.0, 0.5), (1.0, 0.5),
+    (0.25, 1.0), (0.5, 0.0), (1.0, 0.0), (0.0, 0.8), (1.0, 0.2),
+];
 
-/// What a pixel of a wire costs where it runs through a text or a body, and where only its messages would touch one.
-const THROUGH: f64 = 12.0;
-const PAST: f64 = 0.7;
-
-/// From this width on, a column of followers is so far away that their wires pass below the leader's slots.
-const FAN_W: f64 = 1000.0;
+/// A body, a text or another wire that a wire should not cross.
+struct Obstacle {
+    area: Rect,
+    /// The larger area in which a message on the wire would touch it.
+    surroundings: Rect,
+}
 
 impl Layout {
-    /// The curve from one place to another. The way back is the same curve. `None` if one of them is not drawn.
+    /// Returns the curve from one place to another, or `None` if either is not drawn. The way back is the same curve, reversed.
     pub fn route(&self, from: Place, to: Place) -> Option<Curve> {
         if self.rank(from) > self.rank(to) {
             return self.route(to, from).map(Curve::reversed);
         }
-        let number = self.rank(from) * PLACES_MAX + self.rank(to);
-        self.routes
-            .borrow_mut()
-            .resize(PLACES_MAX * PLACES_MAX, None);
-        let known = *self.routes.borrow().get(number)?;
-        let route = known.or_else(|| self.clearest(from, to));
-        self.routes.borrow_mut()[number] = route;
+        let index = self.rank(from) * PLACES_MAX + self.rank(to);
+        let cache = &self.route_cache;
+        cache.borrow_mut().resize(PLACES_MAX * PLACES_MAX, None);
+        let cached = *cache.borrow().get(index)?;
+        let route = cached.or_else(|| self.cheapest_route(from, to));
+        cache.borrow_mut()[index] = route;
         route
     }
 
-    /// Wires fan out from the place with the lower rank: from clients, from the proxy, and from the first leader.
+    /// Numbers the places: first the clients, then the proxy or the managers, then the replicas. Wires fan out from the lower rank.
     pub(crate) fn rank(&self, place: Place) -> usize {
         match place {
             Place::Client(client) => usize::from(client.0),
             Place::Node(node) => {
-                let node = usize::from(node.0) + NODES_MAX - self.cast.replicas;
-                PLACES_MAX - NODES_MAX + node % NODES_MAX
+                let replicas_last =
+                    (usize::from(node.0) + NODES_MAX - self.cast.replicas) % NODES_MAX;
+                PLACES_MAX - NODES_MAX + replicas_last
             }
         }
     }
 
-    /// The places between which a message is drawn. A proxy that is not drawn is replaced by the client that it works
-    /// for. `None` if nothing is left of the message's way.
+    /// Returns the places between which a message is drawn. A proxy that is not drawn is replaced by the client that it works for.
+    /// Returns `None` if nothing is left of the message's way.
     pub(crate) fn ends(&self, message: &Message) -> Option<(Place, Place)> {
         let drawn = |place: Place| match self.body(place) {
             Some(_) => Some(place),
@@ -58,134 +75,147 @@ impl Layout {
         (from != to).then_some((from, to))
     }
 
-    /// The plainest of some curves that keeps clear of everything else, or else the one that passes least.
-    fn clearest(&self, from: Place, to: Place) -> Option<Curve> {
-        let (start, end) = (self.body(from)?, self.body(to)?);
-        let (a, b) = (start.centre(), end.centre());
-        let (dx, dy) = (b.x - a.x, b.y - a.y);
-        let part = |(x, y): (f64, f64)| a.moved(x * dx, y * dy);
-        let middle = part((0.5, 0.5));
-        let is_beside = match to {
-            Place::Node(node) => self.nodes[usize::from(node.0)].is_beside,
-            Place::Client(_) => false,
-        };
-        let is_of_fan = self.is_of_fan(from, to);
-        let fan = match is_beside {
-            true if self.is_top_down => middle,
-            false if self.is_top_down && self.is_trunk(from) => part((0.85, 0.55)),
-            // On a phone, the leader's wires leave room for those of the people above and below it.
-            true if self.is_trunk(from) => {
-                part((0.5, if self.cast.replicas > 4 { 0.27 } else { 0.45 }))
-            }
-            // Many wires leave at a flat angle, so that they all pass below the slots.
-            true if is_of_fan => part((0.75, 0.87)),
-            true if dx == 0.0 => middle,
-            true => Point::new(middle.x.min(end.x - 0.5 * end.w), b.y),
-            false => middle,
-        };
-        #[rustfmt::skip]
-        let bends = [
-            (0.5, 0.5), (0.5, 0.75), (0.5, 0.25), (0.25, 0.75), (0.75, 0.25), (0.0, 1.0), (0.0, 0.5), (1.0, 0.5),
-            (0.25, 1.0), (0.5, 0.0), (1.0, 0.0), (0.0, 0.8), (1.0, 0.2),
-        ];
-        let step = 70.0 * self.sizes.scale / length(dx, dy).max(1.0);
-        let asides = [1.0, -1.0, 2.0, -2.0, 3.2, -3.2, 4.6, -4.6].into_iter();
-        let detours = asides.flat_map(|by: f64| {
-            [0.5, 0.9, 0.1].map(|t| part((t, t)).moved(-dy * step * by, dx * step * by))
-        });
-        // From the top, wide arcs lead around the leader.
-        let arcs = [0.5, 0.7, 0.85, 1.0]
-            .into_iter()
-            .filter(|_| self.is_top_down)
-            .flat_map(|out| {
-                let x = self.stage.w
-                    * if b.x < self.stage.centre().x {
-                        0.5 - out
-                    } else {
-                        0.5 + out
-                    };
-                [0.45, 0.3, 0.15].map(|down| Point::new(x, a.y + down * dy))
-            });
-        let (obstacles, chip) = (self.obstacles(from, to), self.usual_chip());
-        let mut best = (f64::MAX, None);
-        for (tried, bend) in [fan]
-            .into_iter()
-            .chain(arcs)
-            .chain(bends.map(part))
-            .chain(detours)
-            .enumerate()
-        {
-            let handicap = if tried == 0 { 0.0 } else { 20.0 + tried as f64 };
-            if handicap >= best.0 || is_of_fan && best.1.is_some() {
+    fn cheapest_route(&self, from: Place, to: Place) -> Option<Curve> {
+        let (from_body, to_body) = (self.body(from)?, self.body(to)?);
+        let (start, end) = (from_body.centre(), to_body.centre());
+        let (dx, dy) = (end.x - start.x, end.y - start.y);
+        let (obstacles, half_chip) = (self.obstacles(from, to), self.usual_chip());
+        let is_in_fan = self.is_in_fan(from, to);
+        // Between close neighbours in a row, a wire has to arch until a message has room on it.
+        let separates = |region: &Rect| region.contains(start) != region.contains(end);
+        let must_arch = dy == 0.0
+            && !self.cast.is_chain
+            && !self.grounds.iter().any(separates)
+            && to_body.gap(from_body) < 1.5 * half_chip.x;
+
+        let preferred = self.preferred_bend(from, to, start, to_body);
+        let bends = std::iter::once(preferred).chain(self.alternative_bends(start, end));
+        let (mut best_cost, mut best) = (f64::MAX, None);
+        for (index, bend) in bends.enumerate() {
+            // Earlier candidates are simpler, so each one starts at a higher cost.
+            let mut cost = match index {
+                0 => 0.0,
+                _ => ALTERNATIVE_COST + index as f64,
+            };
+            if cost >= best_cost || is_in_fan && best.is_some() {
                 break;
             }
-            if start.contains(bend) || end.contains(bend) {
+            if from_body.contains(bend) || to_body.contains(bend) {
                 continue;
             }
-            let whole = Curve {
-                from: self.edge(from, start, bend),
+            let untrimmed = Curve {
+                from: self.exit_point(from, from_body, bend),
                 bend,
-                to: self.edge(to, end, bend),
+                to: self.exit_point(to, to_body, bend),
             };
-            // A wire that meets the name of one of its ends stops there.
-            let [first, last] = [(from, whole), (to, whole.reversed())].map(|(place, curve)| {
-                let label = self.label(place).grown(2.0);
-                let mut parts = (0..SAMPLES)
-                    .rev()
-                    .map(|i| 0.48 * f64::from(i) / f64::from(SAMPLES));
-                let inside = parts.find(|t| label.contains(curve.at(*t)));
-                inside.map_or(0.0, |t| t + 0.48 / f64::from(SAMPLES))
-            });
-            let curve = whole.between(first, 1.0 - last);
-            let way = a.distance(bend) + bend.distance(b);
-            let cost = handicap
-                + if matches!(from, Place::Client(_)) {
-                    1.5
-                } else {
-                    0.2
-                } * first
-                    * way
-                + 0.2 * last * way
-                + 0.1 * (way - length(dx, dy));
-            // Between neighbours in a row, a wire arches until a message has room on it.
-            let is_cramped = dy == 0.0
-                && !self.cast.is_chain
-                && !self
-                    .grounds
-                    .iter()
-                    .any(|it| it.contains(a) != it.contains(b))
-                && end.gap(start) < 1.5 * chip.x;
-            let is_flat = (curve.at(0.5).y - a.y).abs() < 0.5 * start.h + chip.y;
-            let cost = cost + if is_cramped && is_flat { 200.0 } else { 0.0 };
-            let cost = cost + self.cost(curve, &obstacles, best.0 - cost);
-            if cost < best.0 {
-                best = (cost, Some(curve));
+            // A wire that meets the name of one of its endpoints stops there.
+            let start_trim = self.share_up_to_name(from, untrimmed);
+            let end_trim = self.share_up_to_name(to, untrimmed.reversed());
+            let curve = untrimmed.between(start_trim, 1.0 - end_trim);
+
+            // Each pixel that is trimmed off has a cost, and so has each pixel of detour.
+            let curve_length = start.distance(bend) + bend.distance(end);
+            let starts_at_client = matches!(from, Place::Client(_));
+            cost += if starts_at_client { 1.5 } else { 0.2 } * start_trim * curve_length;
+            cost += 0.2 * end_trim * curve_length;
+            cost += 0.1 * (curve_length - length(dx, dy));
+            let arch_h = (curve.at(0.5).y - start.y).abs();
+            if must_arch && arch_h < 0.5 * from_body.h + half_chip.y {
+                cost += CRAMPED_COST;
+            }
+            cost += self.obstacle_cost(curve, &obstacles, best_cost - cost);
+            if cost < best_cost {
+                (best_cost, best) = (cost, Some(curve));
             }
         }
-        best.1
+        best
     }
 
-    /// How much a curve passes. It stops counting at `enough`.
-    pub(super) fn cost(&self, curve: Curve, obstacles: &[(Rect, Rect)], enough: f64) -> f64 {
+    /// Returns the bend that a wire from `start` to `to_body` takes if nothing is in its way.
+    fn preferred_bend(&self, from: Place, to: Place, start: Point, to_body: Rect) -> Point {
+        let end = to_body.centre();
+        let (dx, dy) = (end.x - start.x, end.y - start.y);
+        let along = |x_share: f64, y_share: f64| start.moved(x_share * dx, y_share * dy);
+        let middle = along(0.5, 0.5);
+        let has_notes_beside =
+            matches!(to, Place::Node(node) if self.nodes[usize::from(node.0)].is_beside);
+        if self.is_top_down && !has_notes_beside && self.is_leader_on_phone(from) {
+            along(0.85, 0.55)
+        } else if self.is_top_down || !has_notes_beside {
+            middle
+        } else if self.is_leader_on_phone(from) {
+            // The leader's wires leave room for those of the clients above and below it.
+            along(0.5, if self.cast.replicas > 4 { 0.27 } else { 0.45 })
+        } else if self.is_in_fan(from, to) {
+            // The wires leave at a flat angle, so that they all pass below the slots.
+            along(0.75, 0.87)
+        } else if dx == 0.0 {
+            middle
+        } else {
+            Point::new(middle.x.min(to_body.x - 0.5 * to_body.w), end.y)
+        }
+    }
+
+    /// Returns the other candidate bends for a wire between two points, in order of preference.
+    fn alternative_bends(&self, start: Point, end: Point) -> impl Iterator<Item = Point> {
+        let (dx, dy) = (end.x - start.x, end.y - start.y);
+        let along = move |(x_share, y_share): (f64, f64)| start.moved(x_share * dx, y_share * dy);
+        // In a top-down layout, wide arcs lead around the leader.
+        let arc_widths: &[f64] = if self.is_top_down {
+            &[0.5, 0.7, 0.85, 1.0]
+        } else {
+            &[]
+        };
+        let side = if end.x < self.stage.centre().x {
+            -1.0
+        } else {
+            1.0
+        };
+        let arcs = arc_widths.iter().flat_map(move |arc_width| {
+            let x = self.stage.w * (0.5 + side * arc_width);
+            [0.45, 0.3, 0.15].map(|y_share| Point::new(x, start.y + y_share * dy))
+        });
+        // Detours lead further and further to both sides of the straight line.
+        let step = 70.0 * self.sizes.scale / length(dx, dy).max(1.0);
+        let offsets = [1.0, -1.0, 2.0, -2.0, 3.2, -3.2, 4.6, -4.6].into_iter();
+        let detours = offsets.flat_map(move |offset: f64| {
+            [0.5, 0.9, 0.1].map(|t| along((t, t)).moved(-dy * step * offset, dx * step * offset))
+        });
+        arcs.chain(BENDS.map(along)).chain(detours)
+    }
+
+    /// Returns the share of a curve from `place` after which it has left that place's name. It is 0 if the curve misses the name.
+    fn share_up_to_name(&self, place: Place, curve: Curve) -> f64 {
+        const SHARE_MAX: f64 = 0.48;
+        let name = self.name_rect(place).grown(2.0);
+        let mut shares = (0..SAMPLES).map(|i| SHARE_MAX * f64::from(i) / f64::from(SAMPLES));
+        let last_inside = shares.rfind(|t| name.contains(curve.at(*t)));
+        last_inside.map_or(0.0, |t| t + SHARE_MAX / f64::from(SAMPLES))
+    }
+
+    /// Returns the cost of the obstacles along a curve, and of leaving the stage. It stops counting at `limit`.
+    fn obstacle_cost(&self, curve: Curve, obstacles: &[Obstacle], limit: f64) -> f64 {
         let hull = Rect::spanning(curve.from, curve.to).joined(Rect::around(curve.bend, 0.0, 0.0));
-        let near: Vec<_> = obstacles
-            .iter()
-            .filter(|(_, around)| around.overlaps(hull))
-            .collect();
-        let (mut cost, mut before) = (0.0, curve.from);
+        let is_near = |obstacle: &&Obstacle| obstacle.surroundings.overlaps(hull);
+        let nearby: Vec<_> = obstacles.iter().filter(is_near).collect();
+        let (mut cost, mut previous) = (0.0, curve.from);
         for i in 1..=SAMPLES {
-            let at = curve.at(f64::from(i) / f64::from(SAMPLES));
-            let mut price = if self.stage.contains(at) {
+            let point = curve.at(f64::from(i) / f64::from(SAMPLES));
+            let mut cost_per_px = if self.stage.contains(point) {
                 0.0
             } else {
-                THROUGH
+                CROSSING_COST
             };
-            for (obstacle, _) in near.iter().filter(|(_, around)| around.contains(at)) {
-                price = price.max(if obstacle.contains(at) { THROUGH } else { PAST });
+            for obstacle in &nearby {
+                if obstacle.surroundings.contains(point) {
+                    let crosses = obstacle.area.contains(point);
+                    cost_per_px =
+                        cost_per_px.max(if crosses { CROSSING_COST } else { GRAZING_COST });
+                }
             }
-            cost += price * at.distance(before);
-            before = at;
-            if cost >= enough {
+            cost += cost_per_px * point.distance(previous);
+            previous = point;
+            if cost >= limit {
                 break;
             }
         }
@@ -193,97 +223,99 @@ impl Layout {
     }
 
     /// Whether a wire is one of many from the leader to a line of followers. They all have one shape, or they would cross.
-    fn is_of_fan(&self, from: Place, to: Place) -> bool {
-        let [first, _, _, .., last] = &self.nodes[1..self.cast.replicas] else {
+    fn is_in_fan(&self, from: Place, to: Place) -> bool {
+        let followers = &self.nodes[1..self.cast.replicas];
+        let [first, _, _, .., last] = followers else {
             return false;
         };
         let is_line = if self.is_top_down {
             first.body.y == last.body.y
         } else {
-            self.stage.w >= FAN_W
-                && self.nodes[1..self.cast.replicas]
-                    .iter()
-                    .all(|stand| stand.body.x == first.body.x)
+            self.stage.w >= FAN_WIDTH_MIN
+                && followers.iter().all(|node| node.body.x == first.body.x)
         };
         is_line
-            && self.only_leader() == Some(from)
+            && self.single_leader() == Some(from)
             && matches!(to, Place::Node(node) if usize::from(node.0) < self.cast.replicas)
     }
 
-    /// Whether a place is the only leader on a phone.
-    fn is_trunk(&self, place: Place) -> bool {
-        self.only_leader() == Some(place) && is_phone(self.stage.w)
+    fn is_leader_on_phone(&self, place: Place) -> bool {
+        self.single_leader() == Some(place) && is_phone(self.stage.w)
     }
 
-    /// The first leader, if the wires of all followers fan out from it.
-    fn only_leader(&self) -> Option<Place> {
+    /// The initial leader, if the wires of all followers fan out from it.
+    fn single_leader(&self) -> Option<Place> {
         let has_one = !self.cast.is_leaderless && !self.cast.is_chain && self.grounds.is_empty();
         has_one.then_some(Place::Node(NodeId(0)))
     }
 
-    /// What a wire between two places should not pass, each with the room in which a message would touch it.
-    fn obstacles(&self, from: Place, to: Place) -> Vec<(Rect, Rect)> {
-        let (m, chip) = (&self.sizes, self.usual_chip());
-        let mut all = Vec::new();
+    /// Returns what a wire between two places should not cross.
+    fn obstacles(&self, from: Place, to: Place) -> Vec<Obstacle> {
+        let (sizes, half_chip) = (&self.sizes, self.usual_chip());
+        let mut obstacles = Vec::new();
+        let mut add = |area, surroundings| obstacles.push(Obstacle { area, surroundings });
         for place in self.places() {
-            // Messages begin and end clear of what belongs to their own ends.
-            let is_end = place == from || place == to;
-            let [body, label, others @ ..] = self.parts(place);
-            let own = [body, label].into_iter().filter(|_| !is_end);
-            for part in own.chain(others).filter(|part| part.h > 0.0) {
-                let around = if is_end {
-                    part
-                } else {
-                    part.inset(-0.7 * chip.x, -0.8 * chip.y)
-                };
-                all.push((part.grown(2.0), around.grown(2.0)));
+            // A wire may touch the bodies and names of its own endpoints. Messages begin and end clear of their other parts.
+            let is_endpoint = place == from || place == to;
+            let footprint @ [_body, _name, other_parts @ ..] = &self.footprint(place);
+            let parts: &[Rect] = if is_endpoint { other_parts } else { footprint };
+            for &part in parts.iter().filter(|part| part.h > 0.0) {
+                let padded = part.inset(-0.7 * half_chip.x, -0.8 * half_chip.y);
+                let surroundings = if is_endpoint { part } else { padded };
+                add(part.grown(2.0), surroundings.grown(2.0));
             }
         }
-        for ground in &self.grounds {
-            let name = Rect::new(ground.x, ground.y, 8.0 * m.small, m.line + m.gap);
-            all.push((name, name));
+        for region in &self.grounds {
+            let name = Rect::new(
+                region.x,
+                region.y,
+                8.0 * sizes.small,
+                sizes.line + sizes.gap,
+            );
+            add(name, name);
         }
-        all.push((self.bars, self.bars));
-        // A person's wire crosses the leader's wires only if it has to. Beside a column on a phone, one to a
-        // follower always has to.
-        let is_avoidable =
-            |leader: &Place| (*leader == to) == (is_phone(self.stage.w) && !self.is_top_down);
-        if let (Place::Client(_), Some(leader)) = (from, self.only_leader().filter(is_avoidable)) {
-            // The wider a wire counts, the longer the way round that is worth it.
+        add(self.bars, self.bars);
+        // A client's wire crosses the leader's wires only if it has to. Beside a column on a phone, one to a follower always has to.
+        let is_phone_column = is_phone(self.stage.w) && !self.is_top_down;
+        if let Place::Client(_) = from
+            && let Some(leader) = self.single_leader()
+            && (to == leader) == is_phone_column
+        {
+            // The wider a wire counts, the longer the detour that is worth it.
             let width = if self.is_top_down { 8.0 } else { 2.0 };
             let outermost = [1, self.cast.replicas - 1].map(|node| Place::Node(NodeId(node as u8)));
-            let is_inner = to != leader && !outermost.contains(&to);
-            let others = outermost
-                .into_iter()
-                .filter(|other| *other != to && !is_inner);
-            for trunk in others.filter_map(|other| self.route(leader, other)) {
-                all.extend(
-                    trunk
-                        .pieces(SAMPLES)
-                        .map(|it| (it.grown(width), it.grown(width + 2.0))),
-                );
+            let is_to_inner_node = to != leader && !outermost.contains(&to);
+            for follower in outermost {
+                if follower != to
+                    && !is_to_inner_node
+                    && let Some(wire) = self.route(leader, follower)
+                {
+                    for piece in wire.pieces(SAMPLES) {
+                        add(piece.grown(width), piece.grown(width + 2.0));
+                    }
+                }
             }
         }
-        all
+        obstacles
     }
 
-    /// Where the line from the centre of a body to a point leaves that body.
-    pub(super) fn edge(&self, place: Place, body: Rect, towards: Point) -> Point {
+    /// Returns where the line from the centre of a place's `body` to a point leaves that body.
+    fn exit_point(&self, place: Place, body: Rect, towards: Point) -> Point {
         let centre = body.centre();
         let (dx, dy) = (towards.x - centre.x, towards.y - centre.y);
         let body = body.grown(0.3 * self.sizes.gap);
         // In a close row, a wire that ended at a corner would seem to lead to the neighbour.
         if self.is_top_down
             && towards.y < body.y
-            && self.is_of_fan(Place::Node(NodeId(0)), place)
-            && !self.is_trunk(place)
+            && self.is_in_fan(Place::Node(NodeId(0)), place)
+            && !self.is_leader_on_phone(place)
         {
             return Point::new(centre.x, body.y);
         }
-        let part = match place {
+        let scale = match place {
             Place::Client(_) => body.w / length(dx, dy),
             Place::Node(_) => (body.w / dx.abs()).min(body.h / dy.abs()),
         };
-        centre.moved(0.5 * part * dx, 0.5 * part * dy)
+        centre.moved(0.5 * scale * dx, 0.5 * scale * dy)
     }
 }

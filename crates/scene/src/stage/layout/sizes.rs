@@ -1,6 +1,6 @@
-//! How large things are.
+//! The sizes of fonts, gaps and parts on the stage, in levels from large to small. A layout takes the first level that fits.
 
-/// The scale and the three sizes of type at each level, the largest first.
+/// For each level, the largest first: the scale, and the font sizes of notes, names and values.
 const LEVELS: [[f64; 4]; 7] = [
     [1.35, 16.0, 20.0, 36.0],
     [1.15, 14.0, 17.0, 30.0],
@@ -11,29 +11,29 @@ const LEVELS: [[f64; 4]; 7] = [
     [0.45, 12.0, 12.0, 17.0],
 ];
 
-/// The level at which people have no buttons, and lines are close together. Their menus offer the same.
-const COMPACT: usize = LEVELS.len() - 1;
+/// The level from which lines are close together, and clients have menus but no buttons.
+const COMPACT_LEVEL: usize = LEVELS.len() - 1;
 
-/// Beyond these levels, each further one shrinks everything by this factor, the type too.
-const SHRINK: f64 = 0.9;
+/// Each level beyond [`LEVELS`] shrinks everything by this factor, the fonts too.
+const SHRINK_FACTOR: f64 = 0.9;
 
 /// A stage that is narrower than this is a phone's.
-const PHONE_W: f64 = 480.0;
+const PHONE_WIDTH_MAX: f64 = 480.0;
 
-/// The first level on a phone. Larger people would leave too little for the wires.
-const PHONE_LEVEL: usize = 4;
+/// The first level on a phone. Larger clients would leave too little room for the wires.
+const PHONE_FIRST_LEVEL: usize = 4;
 
 /// The smallest side of something that a finger has to hit.
 pub const TARGET: f64 = 24.0;
 
-/// Sizes in pixels.
+/// The sizes at one level, in pixels.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub struct Sizes {
     /// The factor by which things are larger than designed.
     pub scale: f64,
-    /// Whether the type would have to shrink next. Before that, people and copies may stand in several lines.
+    /// Whether the fonts are about to shrink. To avoid that, clients and replicas may wrap into several rows or columns.
     pub is_tight: bool,
-    /// Whether gaps and screens have shrunk, so that the type need not.
+    /// Whether gaps and screens have shrunk, so that the fonts need not.
     pub is_compact: bool,
     /// The font size of notes.
     pub small: f64,
@@ -41,59 +41,65 @@ pub struct Sizes {
     pub name: f64,
     /// The font size of values.
     pub value: f64,
-    /// The height of a line with a note, a tag or cells.
+    /// The height of a line with a note, a tag or log entries.
     pub line: f64,
     /// The usual gap between two things.
     pub gap: f64,
-    /// The radius of a person's circle.
+    /// The radius of a client's circle.
     pub person_r: f64,
-    /// The height of a person's screen.
+    /// The height of a client's screen, which shows what it has read.
     pub screen_h: f64,
-    /// The height of a person's buttons; 0 if there is no room for them.
+    /// The height of a client's buttons; 0 if there is no room for them.
     pub button_h: f64,
-    /// The diameter of a slot.
+    /// The diameter of a slot, which fills when a replica acknowledges a write.
     pub slot: f64,
-    /// Half the height of a message.
+    /// Half the height of a chip, the badge of a message in flight.
     pub chip_r: f64,
 }
 
 impl Sizes {
-    /// The sizes at a level, from 0 for the largest, on a stage of this width.
+    /// Returns the sizes at a level, from 0 for the largest, on a stage of this width.
     pub fn at(level: usize, width: f64) -> Sizes {
-        let level = level + if is_phone(width) { PHONE_LEVEL } else { 0 };
-        let [scale, small, name, value] = LEVELS[level.min(COMPACT)];
-        let zoom = (COMPACT..level).fold(1.0, |zoom, _| zoom * SHRINK);
-        let small = zoom * small;
+        let level = level
+            + if is_phone(width) {
+                PHONE_FIRST_LEVEL
+            } else {
+                0
+            };
+        let [scale, small_font, name_font, value_font] = LEVELS[level.min(COMPACT_LEVEL)];
+        let zoom = (COMPACT_LEVEL..level).fold(1.0, |zoom, _| zoom * SHRINK_FACTOR);
+        let small_font = zoom * small_font;
         let scale = zoom * scale;
-        let is_compact = level >= COMPACT;
-        let line = if is_compact { 1.3 } else { 1.5 } * small;
+        let is_compact = level >= COMPACT_LEVEL;
+        let line_h = if is_compact { 1.3 } else { 1.5 } * small_font;
         Sizes {
             scale,
-            is_tight: level + 1 >= COMPACT,
+            is_tight: level + 1 >= COMPACT_LEVEL,
             is_compact,
-            small,
-            name: zoom * name,
-            value: zoom * value,
-            line,
+            small: small_font,
+            name: zoom * name_font,
+            value: zoom * value_font,
+            line: line_h,
             gap: 10.0 * scale,
             person_r: 28.0 * scale,
-            screen_h: line + 2.0 * line.max(29.0 * scale) + 12.0 * scale,
-            button_h: if level >= COMPACT {
+            screen_h: line_h + 2.0 * line_h.max(29.0 * scale) + 12.0 * scale,
+            button_h: if is_compact {
                 0.0
             } else {
                 (30.0 * scale).max(TARGET)
             },
             slot: 26.0 * scale,
-            chip_r: (12.5 * scale).max(0.86 * small),
+            chip_r: (12.5 * scale).max(0.86 * small_font),
         }
     }
 
-    /// Whether the type is smaller than it should ever be. Only a cast that fits in no other way gets such sizes.
-    pub fn is_shrunk(&self) -> bool {
-        self.small < LEVELS[COMPACT][1]
+    /// Whether the fonts are smaller than they should ever be. Only a scenario that fits in no other way gets such sizes.
+    pub fn has_shrunk_fonts(&self) -> bool {
+        let [_, small_font_min, ..] = LEVELS[COMPACT_LEVEL];
+        self.small < small_font_min
     }
 
-    /// The least width at which the bars of W and R have their verdict beside them, and not above.
+    /// The least width at which the bars of the write and read quorums have their verdict beside them, and not above.
     pub fn bars_beside_w(&self) -> f64 {
         46.0 * self.small
     }
@@ -106,5 +112,5 @@ impl Sizes {
 
 /// Whether a stage of this width is a phone's.
 pub(crate) fn is_phone(width: f64) -> bool {
-    width < PHONE_W
+    width < PHONE_WIDTH_MAX
 }

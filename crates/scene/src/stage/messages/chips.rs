@@ -1,4 +1,4 @@
-//! What a message looks like on its wire.
+//! Chips: the small badges that represent messages as they move along the wires of the stage, and the shapes that draw them.
 
 use replication::primitives::ids::{Place, WriteId};
 use replication::trace::Seq;
@@ -11,42 +11,42 @@ use crate::shapes::shape::{Form, Shape};
 use crate::shapes::tone::{Hue, Tone};
 
 /// How far a trail reaches beyond its chip, as a multiple of half the chip's height.
-const TRAIL: f64 = 5.0;
+const TRAIL_LENGTH: f64 = 5.0;
 
-/// A message on its way.
+/// A message in flight: the appearance of its chip, its path and its timing.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Flight {
-    /// The record of its sending, which is its key in every frame.
+    /// The record that sent the message, which identifies it in every frame.
     pub seq: Seq,
     /// The sender.
     pub from: Place,
     /// The receiver.
     pub to: Place,
-    /// Its path, in its direction of travel. A lost message goes only half of it.
+    /// The path, in the direction of travel. A lost message goes only half of it.
     pub curve: Curve,
-    /// Where it is on its path at each moment.
+    /// The timing: where the message is on its path at each moment.
     pub trip: Trip,
-    /// How it is drawn.
+    /// The kind of chip.
     pub shape: ChipShape,
-    /// The write that it carries, acknowledges or returns.
+    /// The write that the message carries, acknowledges or returns.
     pub write: Option<WriteId>,
-    /// That write's colour.
+    /// The colour of `write`.
     pub hue: Option<Hue>,
-    /// The colour of its outline, if the write's colour does not say it.
+    /// The colour of the outline, where the write's colour does not decide it.
     pub tone: Tone,
-    /// How many entries it carries besides the one whose value it shows. They are drawn as a stack.
+    /// How many log entries the message carries besides the one whose value it shows. They are drawn as a stack.
     pub more: u16,
-    /// The text on it: "$40". Empty for marks without text.
+    /// The text on the chip, such as "$40". Empty for a chip with only a symbol.
     pub text: String,
-    /// That text's font size in pixels.
+    /// The font size of `text`, in pixels.
     pub text_size: f64,
-    /// Half its width.
+    /// Half the chip's width.
     pub half_width: f64,
-    /// Half its height.
+    /// Half the chip's height.
     pub half_height: f64,
-    /// Whether it is only a dot in its colour, because it is one of a crowd.
+    /// Whether the chip is only a coloured dot, because there are many like it.
     pub is_dot: bool,
-    /// Whether it is part of the violation in focus.
+    /// Whether the message is part of the highlighted violation.
     pub bad: bool,
     /// What a screen reader says: "Write 7, from Leader to F2".
     pub aria: String,
@@ -57,9 +57,9 @@ pub struct Flight {
 pub enum ChipShape {
     /// A client's write: its value on its colour, with a bold outline.
     Request,
-    /// A write on its way to a copy: its value on its colour.
+    /// A write on its way to a replica: its value on its colour.
     Replicate,
-    /// A new leader's first entry, which changes nothing, on its way to a copy: a grey pill with “I lead”.
+    /// A new leader's first entry, which changes nothing, on its way to a replica: a grey pill with “I lead”.
     NoOp,
     /// An acknowledgement by a replica: a green circle with a check mark.
     AckCheck,
@@ -79,13 +79,13 @@ pub enum ChipShape {
     Appoint,
     /// The question who leads: a small hollow circle with a question mark.
     Ask,
-    /// The reply to that question: a small hollow pill.
+    /// The reply to [`Ask`](Self::Ask): a small hollow pill.
     Told,
     /// A refusal: a hollow pill with “no”.
     Refusal,
     /// A write that is kept for a replica that is away: its value in a box.
     Hint,
-    /// Such a write on its way to that replica: the same with an outline.
+    /// A hint on its way to the replica that was away: its value in a box with an outline.
     Handoff,
     /// A write that a replica lacks: a pill in its colour with “repair”.
     Repair,
@@ -95,14 +95,14 @@ pub enum ChipShape {
     Snapshot,
     /// The question which writes a replica has: a hollow circle with a question mark, in the leader's colour.
     Inspect,
-    /// The reply to that question: a hollow circle with a check mark, in the leader's colour.
+    /// The reply to [`Inspect`](Self::Inspect): a hollow circle with a check mark, in the leader's colour.
     Inspected,
     /// The reply to a heartbeat: a small hollow dot.
     Pulse,
 }
 
 impl ChipShape {
-    /// Its class in style sheets.
+    /// Returns the CSS class.
     pub fn class(self) -> &'static str {
         match self {
             ChipShape::Request => "k-request",
@@ -141,40 +141,41 @@ impl Flight {
             && (&self.text, self.text_size) == (&other.text, other.text_size)
     }
 
-    /// What it lies on top of: dots are at the bottom, with 0, and the evidence of a violation is at the top, with 3.
+    /// Returns the z-order: from 0 for dots, at the bottom, to 3 for the evidence of a violation, at the top.
     pub fn layer(&self) -> u8 {
         let is_small = self.is_dot || matches!(self.shape, ChipShape::Heartbeat | ChipShape::Pulse);
         2 * u8::from(self.bad) + u8::from(!is_small)
     }
 
-    /// The classes that give it its colours.
+    /// Returns the CSS classes that give the chip its colours.
     pub fn class(&self) -> String {
         let hue = self.hue.map_or("v-none", Hue::class);
         let bad = if self.bad { " bad" } else { "" };
         format!("{} {} {hue}{bad}", self.shape.class(), self.tone.class())
     }
 
-    /// Its shapes, around its own middle and from the bottom up. `r` is the stage's
+    /// Returns the chip's shapes, centred on the origin and in drawing order. `radius` is the stage's
     /// [`chip_radius`](crate::stage::Stage::chip_radius).
-    pub fn shapes(&self, r: f64) -> Vec<Shape> {
+    pub fn shapes(&self, radius: f64) -> Vec<Shape> {
         let (w, h) = (self.half_width, self.half_height);
-        let middle = Point::default();
+        let centre = Point::default();
         if self.is_dot {
-            return vec![Shape::new("body", Form::Circle(middle, w))];
+            return vec![Shape::new("body", Form::Circle(centre, w))];
         }
-        let body = Rect::around(middle, 2.0 * w, 2.0 * h);
+        let body = Rect::around(centre, 2.0 * w, 2.0 * h);
         let mut shapes = Vec::new();
-        let behind = |by: f64, round: f64| {
-            let at = middle.moved(by * r, -by * r);
-            Shape::new(
-                "body more",
-                Form::Rect(Rect::around(at, 2.0 * w, 2.0 * h), round),
-            )
+        let stacked_body = |offset: f64, corner_radius: f64| {
+            let at = centre.moved(offset * radius, -offset * radius);
+            let rect = Rect::around(at, 2.0 * w, 2.0 * h);
+            Shape::new("body more", Form::Rect(rect, corner_radius))
         };
         match self.shape {
             ChipShape::Snapshot => {
-                shapes.extend([behind(0.44, 0.25 * r), behind(0.22, 0.25 * r)]);
-                shapes.push(Shape::new("body", Form::Rect(body, 0.25 * r)));
+                shapes.extend([
+                    stacked_body(0.44, 0.25 * radius),
+                    stacked_body(0.22, 0.25 * radius),
+                ]);
+                shapes.push(Shape::new("body", Form::Rect(body, 0.25 * radius)));
             }
             ChipShape::Request
             | ChipShape::Replicate
@@ -183,26 +184,26 @@ impl Flight {
             | ChipShape::Repair
             | ChipShape::Compare
             | ChipShape::NoOp => {
-                shapes.extend((self.more > 0).then(|| behind(0.3, h)));
+                shapes.extend((self.more > 0).then(|| stacked_body(0.3, h)));
                 shapes.push(Shape::new("body", Form::Rect(body, h)));
             }
             ChipShape::Told => {
-                let low = Rect::around(middle, 2.0 * w, 1.24 * h);
-                shapes.push(Shape::new("body", Form::Rect(low, 0.62 * h)));
+                let pill = Rect::around(centre, 2.0 * w, 1.24 * h);
+                shapes.push(Shape::new("body", Form::Rect(pill, 0.62 * h)));
             }
             ChipShape::VoteRequest
             | ChipShape::Vote
             | ChipShape::Appoint
             | ChipShape::Hint
             | ChipShape::Handoff => {
-                shapes.push(Shape::new("body", Form::Rect(body, 0.22 * r)));
+                shapes.push(Shape::new("body", Form::Rect(body, 0.22 * radius)));
             }
-            _ => shapes.push(Shape::new("body", Form::Circle(middle, w))),
+            _ => shapes.push(Shape::new("body", Form::Circle(centre, w))),
         }
-        let written = |text: &str| {
+        let label = |text: &str| {
             // Half pixels are exact in SVG and on a canvas. Other baselines are rounded differently in each, so the
             // text may jump by a pixel when time stops.
-            let at = middle.moved(0.0, 0.5 * (0.72 * self.text_size).round());
+            let at = centre.moved(0.0, 0.5 * (0.72 * self.text_size).round());
             Shape::new(
                 "f-title",
                 Form::Text(at, TextAnchor::Middle, self.text_size, text.to_owned()),
@@ -210,27 +211,27 @@ impl Flight {
         };
         match self.shape {
             ChipShape::AckCheck | ChipShape::Done | ChipShape::Vote | ChipShape::Inspected => {
-                shapes.push(Shape::path("glyph", glyphs::check(middle, w)));
+                shapes.push(Shape::path("glyph", glyphs::check(centre, w)));
             }
             ChipShape::Appoint => {
-                let crown = glyphs::crown(Rect::around(middle, 1.15 * r, 0.75 * r));
+                let crown = glyphs::crown(Rect::around(centre, 1.15 * radius, 0.75 * radius));
                 shapes.push(Shape::path("glyph filled", crown));
             }
             ChipShape::ReadRequest
             | ChipShape::Ask
             | ChipShape::VoteRequest
-            | ChipShape::Inspect => shapes.push(written("?")),
+            | ChipShape::Inspect => shapes.push(label("?")),
             _ => {}
         }
         if !self.text.is_empty() {
-            shapes.push(written(&self.text));
+            shapes.push(label(&self.text));
         }
         shapes
     }
 
-    /// How much of its way its trail covers; 0 for a message that is too quiet to have one.
+    /// Returns the share of the path that the trail behind the chip covers. Minor messages have no trail, and return 0.
     pub fn trail_share(&self) -> f64 {
-        let is_loud = matches!(
+        let has_trail = matches!(
             self.shape,
             ChipShape::Request
                 | ChipShape::Replicate
@@ -241,16 +242,16 @@ impl Flight {
                 | ChipShape::Handoff
                 | ChipShape::Repair
         );
-        let way = self.curve.from.distance(self.curve.to).max(1.0);
-        if is_loud {
-            (self.half_width + TRAIL * self.half_height) / way
+        let path_length = self.curve.from.distance(self.curve.to).max(1.0);
+        if has_trail {
+            (self.half_width + TRAIL_LENGTH * self.half_height) / path_length
         } else {
             0.0
         }
     }
 
-    /// The `d` of the trail behind it when it has covered this much of its way, around its own middle. The class is
-    /// `trail`. `web/js/page/chips.js` draws the same.
+    /// Returns the SVG path of the trail when the chip has covered this `share` of its path, relative to the chip's centre.
+    /// The CSS class is `trail`. `web/js/page/chips.js` draws the same.
     pub fn trail(&self, share: f64) -> String {
         let tail = (share - self.trail_share()).max(0.0);
         if tail >= share {
@@ -258,30 +259,32 @@ impl Flight {
         }
         let Curve { from, bend, to } = self.curve.between(tail, share);
         let (x, y, bend) = (from.x - to.x, from.y - to.y, bend.moved(-to.x, -to.y));
-        let part = 0.6 * self.half_height / from.distance(to).max(1.0);
-        let (nx, ny) = (-y * part, x * part);
+        let width_ratio = 0.6 * self.half_height / from.distance(to).max(1.0);
+        // The trail is a curved wedge. Its tip is at (x, y), and its base reaches from (nx, ny) to (-nx, -ny).
+        let (nx, ny) = (-y * width_ratio, x * width_ratio);
         let numbers = [x, y, bend.x, bend.y, nx, ny, -nx, -ny, bend.x, bend.y, x, y];
         path("M# #Q# # # #L# #Q# # # #z", &numbers)
     }
 }
 
-/// Half the width and half the height of a chip with this text, in this font size, where `r` is the stage's
+/// Returns half the width and half the height of a chip with this text. `radius` is the stage's
 /// [`chip_radius`](crate::stage::Stage::chip_radius).
-pub(super) fn half_size(shape: ChipShape, text: &str, r: f64, text_size: f64) -> (f64, f64) {
+pub(super) fn half_size(shape: ChipShape, text: &str, radius: f64, text_size: f64) -> (f64, f64) {
     match shape {
         _ if !text.is_empty() => (
-            r.max(width(text, Face::Title, text_size) / 2.0 + 0.5 * r),
-            r,
+            radius.max(width(text, Face::Title, text_size) / 2.0 + 0.5 * radius),
+            radius,
         ),
-        ChipShape::Heartbeat | ChipShape::Pulse => (0.2 * r, 0.2 * r),
-        ChipShape::Ask | ChipShape::Told => (0.7 * r, 0.7 * r),
-        _ => (0.85 * r, 0.85 * r),
+        ChipShape::Heartbeat | ChipShape::Pulse => (0.2 * radius, 0.2 * radius),
+        ChipShape::Ask | ChipShape::Told => (0.7 * radius, 0.7 * radius),
+        _ => (0.85 * radius, 0.85 * radius),
     }
 }
 
-pub(super) fn tone(shape: ChipShape, bad: bool) -> Tone {
+/// Returns the colour of a chip's outline.
+pub(super) fn tone(shape: ChipShape, is_blamed: bool) -> Tone {
     match shape {
-        _ if bad => Tone::Bad,
+        _ if is_blamed => Tone::Bad,
         ChipShape::Done | ChipShape::AckCheck => Tone::Ok,
         ChipShape::Request => Tone::Client,
         ChipShape::ReadRequest | ChipShape::Answer => Tone::Follower,

@@ -1,4 +1,4 @@
-//! What the shapes on the wire mean. Each is drawn as on the stage, with an explanation.
+//! The legend of the stage's messages: a sample of each kind of chip (the badge of a message in flight), with an explanation.
 
 use replication::primitives::ids::{NodeId, Place, WriteId};
 use replication::trace::Seq;
@@ -7,17 +7,17 @@ use text::language::{tr, tr_in};
 use text::msg;
 
 use super::chips::{ChipShape, Flight, half_size, tone};
-use crate::shapes::geometry::{Curve, Point};
+use crate::shapes::geometry::Curve;
 use crate::shapes::tone::Hue;
 
 /// The radius of a legend's chips, in pixels.
 pub const CHIP_RADIUS: f64 = 10.0;
-/// Their font size, in pixels.
+/// The font size on those chips, in pixels.
 const TEXT_SIZE: f64 = 12.0;
-/// The write that they carry, if they carry one.
-const WRITE: WriteId = WriteId(7);
+/// The write whose colour the samples have.
+const SAMPLE_WRITE: WriteId = WriteId(7);
 
-/// The messages, in the order in which a visitor meets them: what each looks like, its text, and what it means.
+/// The rows, in the order in which a visitor meets these messages: the shape, its description, the chip's text, and the meaning.
 const ROWS: [(ChipShape, &str, &str, &str); 16] = [
     (
         ChipShape::Request,
@@ -124,38 +124,35 @@ const ROWS: [(ChipShape, &str, &str, &str); 16] = [
 /// One line of the legend.
 #[derive(Clone, Debug, PartialEq)]
 pub struct LegendRow {
-    /// The message as it would be on the stage, with a chip of [`CHIP_RADIUS`].
+    /// A sample message as it would be on the stage, with a chip of [`CHIP_RADIUS`].
     pub flight: Flight,
-    /// What it looks like, for those who can't see it.
+    /// A description of the chip, for those who can't see it.
     pub looks: &'static str,
-    /// What it means.
+    /// What the message means.
     pub words: &'static str,
 }
 
-/// The legend.
+/// Returns the legend, in the current language.
 pub fn legend() -> Vec<LegendRow> {
-    let row =
-        |(shape, looks, text, words): &(ChipShape, &'static str, &str, &'static str)| LegendRow {
-            flight: flight(*shape, tr_in("on a message", text)),
-            looks: tr_in("what a sign looks like", looks),
-            words: tr(words),
-        };
-    ROWS.iter().map(row).collect()
+    let rows = ROWS
+        .iter()
+        .map(|&(shape, appearance, text, meaning)| LegendRow {
+            flight: sample_flight(shape, tr_in("on a message", text)),
+            looks: tr_in("what a sign looks like", appearance),
+            words: tr(meaning),
+        });
+    rows.collect()
 }
 
-fn flight(shape: ChipShape, text: &str) -> Flight {
+fn sample_flight(shape: ChipShape, text: &str) -> Flight {
     let (half_width, half_height) = half_size(shape, text, CHIP_RADIUS, TEXT_SIZE);
-    let (here, place) = (Point::default(), Place::Node(NodeId(0)));
-    let write = (shape != ChipShape::NoOp).then_some(WRITE);
+    let place = Place::Node(NodeId(0));
+    let write = (shape != ChipShape::NoOp).then_some(SAMPLE_WRITE);
     Flight {
         seq: Seq(0),
         from: place,
         to: place,
-        curve: Curve {
-            from: here,
-            bend: here,
-            to: here,
-        },
+        curve: Curve::default(),
         trip: Trip {
             sent_us: 0,
             flight_us: 1,
@@ -183,7 +180,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn each_shape_is_told_once_and_drawn() {
+    fn each_shape_is_listed_once_and_drawn() {
         let rows = legend();
         for (i, row) in rows.iter().enumerate() {
             assert!(!row.flight.shapes(CHIP_RADIUS).is_empty());

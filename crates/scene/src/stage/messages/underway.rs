@@ -1,4 +1,4 @@
-//! Each message on the wire in words, for visitors who want to drop or delay one.
+//! A text description of each message in flight, for visitors who want to drop or delay one.
 
 use narration::Wording;
 use narration::phrases::events::describe_message;
@@ -11,32 +11,32 @@ use text::tr;
 
 use crate::index::SceneIndex;
 
-/// A message on the wire.
+/// A message in flight, with its description.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Underway {
-    /// The record of its sending.
+    /// The record that sent the message.
     pub seq: Seq,
     /// The sender.
     pub from: Place,
     /// The receiver.
     pub to: Place,
-    /// Its kind.
+    /// The kind of message.
     pub kind: MessageKind,
-    /// Whether it is one of those that are exchanged all the time.
+    /// Whether it is background traffic, such as a heartbeat.
     pub chatter: bool,
-    /// "The message with #3 from L to F2 is due in 120 ms."
+    /// A sentence such as "The message with #3 from L to F2 is due in 120 ms."
     pub says: String,
 }
 
-/// The messages on the wire at the run's cursor, the oldest first. Messages that wait at a paused replica have
+/// Describes the messages in flight at the run's cursor, the oldest first. Messages that wait at a paused replica have
 /// already arrived.
 pub fn underway(run: &dyn Run, index: &SceneIndex) -> Vec<Underway> {
     let moment = Moment::new(run, index);
-    let asks = moment.polls_lag();
-    let underway = |seq: &Seq| {
-        let (sending, message) = moment.message(*seq)?;
-        let trip = Trip::of(&moment, sending, &message);
-        let left_us = trip
+    let polls_lag = moment.polls_lag();
+    let describe = |seq: &Seq| {
+        let (record, message) = moment.message(*seq)?;
+        let trip = Trip::of(&moment, record, &message);
+        let remaining_us = trip
             .ends_us
             .checked_sub(moment.now_us)
             .filter(|us| *us > 0)?;
@@ -45,11 +45,11 @@ pub fn underway(run: &dyn Run, index: &SceneIndex) -> Vec<Underway> {
             moment.place_name(message.from),
             moment.place_name(message.to),
         );
-        let says = match trip.end {
+        let description = match trip.end {
             TripEnd::Lost => tr!("{what} from {from} to {to} is on the wire, and will be lost."),
             _ => tr!(
                 "{what} from {from} to {to} is due in {time}.",
-                time = duration(left_us)
+                time = duration(remaining_us)
             ),
         };
         Some(Underway {
@@ -57,9 +57,9 @@ pub fn underway(run: &dyn Run, index: &SceneIndex) -> Vec<Underway> {
             from: message.from,
             to: message.to,
             kind: message.kind,
-            chatter: is_chatter(message.kind, asks),
-            says,
+            chatter: is_chatter(message.kind, polls_lag),
+            says: description,
         })
     };
-    moment.in_flight().iter().filter_map(underway).collect()
+    moment.in_flight().iter().filter_map(describe).collect()
 }

@@ -2,10 +2,12 @@ mod reference;
 
 use std::sync::Arc;
 
+use replication::promise::Promise;
 use replication::scenario::Scenario;
-use replication::survey::{Asked, Surveyor};
+use replication::survey::{Asked, Survey, Surveyor};
 use replication::warning::WarningKind;
 
+use super::cells::percent;
 use super::*;
 
 /// Runs a client on a leader with one follower. The follower gets each write after about 100 ms.

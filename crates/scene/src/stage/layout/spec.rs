@@ -1,4 +1,6 @@
-//! Who is on the stage. Nothing here changes during a run: no role and no value.
+//! The input of the stage's layout: the facts about a scenario that decide positions.
+//!
+//! None of them changes during a run, so there are no roles or values here.
 
 use narration::role_names::role_name;
 use replication::primitives::ids::NodeId;
@@ -8,41 +10,41 @@ use text::language::{is_square, is_translating, name};
 
 use crate::shapes::label::{Face, width};
 
-/// What decides the positions, besides the size.
+/// Everything that decides a layout, besides the stage's size.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub struct Cast {
     /// How many replicas there are.
     pub replicas: usize,
-    /// How many nodes without data are drawn: a proxy, or failover managers. Their numbers follow the replicas'.
+    /// How many nodes without data are drawn: a proxy, or failover managers. Their IDs follow the replicas'.
     pub extras: usize,
     /// How many clients there are.
     pub clients: usize,
     /// How many characters the longest name of a client has.
-    pub name_chars: usize,
-    /// The same for replicas.
+    pub client_name_chars: usize,
+    /// How many characters the longest name of a replica has.
     pub replica_name_chars: usize,
-    /// The widths of "Leader" and of the last "Follower 2" in type of size 1, if the copies may be called so.
+    /// The widths of "Leader" and of the last "Follower 2" at font size 1. `None` unless the replicas can go by these names.
     pub role_name_widths: Option<[f64; 2]>,
     /// See [`DisplayOptions::fills_corners`].
     pub fills_corners: bool,
     /// Whether no replica leads.
     pub is_leaderless: bool,
-    /// Whether the bars of W and R need room.
+    /// Whether the bars of the write and read quorums need room.
     pub has_quorum_bars: bool,
     /// See [`DisplayOptions::long_wires`].
     pub has_long_wires: bool,
     /// Whether each region has a leader, its first node.
-    pub has_many_leaders: bool,
+    pub is_multi_leader: bool,
     /// Whether the replicas form a chain.
     pub is_chain: bool,
     /// How many keys there are.
     pub keys: usize,
-    /// How many rows of cells a copy can have.
-    pub cell_rows: usize,
-    /// Whether the story compares logs, so that a whole row of cells needs room.
+    /// How many rows of log entries a replica can show.
+    pub log_rows: usize,
+    /// Whether the story compares logs, so that a whole row of log entries needs room.
     pub compares_logs: bool,
     /// Whether values need more room than a short number.
-    pub is_wordy: bool,
+    pub has_long_values: bool,
     /// How many regions there are.
     pub regions: usize,
     /// The region of each node.
@@ -51,12 +53,12 @@ pub struct Cast {
     pub region_by_client: [u8; 12],
 }
 
-/// The most characters of a value that is not wordy.
-const SHORT_MAX: usize = 6;
+/// The longest text that counts as a short value, in bytes.
+const SHORT_VALUE_LEN_MAX: usize = 6;
 
 impl Cast {
-    /// The cast of a scenario.
-    pub fn of(scenario: &Scenario, shows: DisplayOptions) -> Cast {
+    /// Collects the facts of a scenario that is drawn with these options.
+    pub fn of(scenario: &Scenario, display: DisplayOptions) -> Cast {
         let (structure, names) = (&scenario.structure, &scenario.names);
         let has_siblings = match structure.kind {
             ProtocolKind::SingleLeader => false,
@@ -64,59 +66,61 @@ impl Cast {
             ProtocolKind::MultiLeader => structure.conflicts == Conflicts::Siblings,
         };
         let extras = usize::from(structure.managers) + usize::from(draws_proxy(scenario));
-        let mut cast = Cast {
+        let mut spec = Cast {
             replicas: usize::from(structure.nodes),
             extras,
-            clients: visible_client_count(scenario, shows),
-            name_chars: longest(&names.clients),
-            replica_name_chars: longest(&names.nodes[..usize::from(structure.nodes)]),
+            clients: visible_client_count(scenario, display),
+            client_name_chars: max_name_chars(&names.clients),
+            replica_name_chars: max_name_chars(&names.nodes[..usize::from(structure.nodes)]),
             role_name_widths: has_default_names(scenario).then(|| {
                 [0, structure.nodes - 1]
                     .map(|node| width(&role_name(scenario, NodeId(node)), Face::Title, 1.0))
             }),
-            fills_corners: shows.fills_corners,
-            has_long_wires: shows.long_wires,
-            has_quorum_bars: shows.quorum_bars && structure.kind == ProtocolKind::Leaderless,
+            fills_corners: display.fills_corners,
+            has_long_wires: display.long_wires,
+            has_quorum_bars: display.quorum_bars && structure.kind == ProtocolKind::Leaderless,
             is_leaderless: structure.kind == ProtocolKind::Leaderless,
-            has_many_leaders: structure.kind == ProtocolKind::MultiLeader,
+            is_multi_leader: structure.kind == ProtocolKind::MultiLeader,
             is_chain: scenario.is_chain(),
             keys: usize::from(structure.keys),
-            cell_rows: match structure.kind {
+            log_rows: match structure.kind {
                 ProtocolKind::SingleLeader => usize::from(structure.partitions),
                 ProtocolKind::MultiLeader => {
                     usize::from(structure.keys > 1 || scenario.document["show_logs"] == true)
                 }
                 ProtocolKind::Leaderless => 0,
             },
-            compares_logs: shows.logs != Logs::ForSeveralKeys
+            compares_logs: display.logs != Logs::ForSeveralKeys
                 && scenario.goal.is_none()
                 && scenario.settings.options.raft_election,
-            is_wordy: has_siblings
+            has_long_values: has_siblings
                 || structure.keys > 1
                 || !names.items.is_empty()
-                || names.texts.iter().any(|text| name(text).len() > SHORT_MAX),
+                || names
+                    .texts
+                    .iter()
+                    .any(|text| name(text).len() > SHORT_VALUE_LEN_MAX),
             regions: names.regions.len(),
             ..Cast::default()
         };
-        for (to, region) in (cast.region_by_node.iter_mut()).zip(&structure.region_by_node) {
-            *to = region.0;
+        for (slot, region) in (spec.region_by_node.iter_mut()).zip(&structure.region_by_node) {
+            *slot = region.0;
         }
-        for (to, region) in (cast.region_by_client.iter_mut()).zip(&structure.region_by_client) {
-            *to = region.0;
+        for (slot, region) in (spec.region_by_client.iter_mut()).zip(&structure.region_by_client) {
+            *slot = region.0;
         }
-        cast
+        spec
     }
 
     /// Whether there are just two leaders, each alone in its region.
-    pub fn is_a_pair(&self) -> bool {
-        self.has_many_leaders && self.replicas == 2
+    pub fn is_leader_pair(&self) -> bool {
+        self.is_multi_leader && self.replicas == 2
     }
 }
 
-/// How many characters the longest name has, as it is shown. In a translation, a square character counts as two.
-fn longest(names: &[String]) -> usize {
-    let length = |it: char| 1 + usize::from(is_square(it) && is_translating());
-    names
-        .iter()
-        .fold(0, |most, it| most.max(name(it).chars().map(length).sum()))
+/// Returns how many characters the longest name has, as it is shown. In a translation, a CJK character counts as two.
+fn max_name_chars(names: &[String]) -> usize {
+    let columns = |c: char| 1 + usize::from(is_square(c) && is_translating());
+    let chars = |written: &String| name(written).chars().map(columns).sum();
+    names.iter().map(chars).max().unwrap_or(0)
 }
