@@ -1,10 +1,10 @@
-//! Defects that a protocol can be given in tests, so that the monitors have something to catch.
+//! Deliberate bugs that tests inject into a protocol, to prove that the monitors catch them.
 //!
 //! A protocol checks for each defect at one place. Outside tests there are no defects, and the check costs nothing.
 
 use crate::scenario::Structure;
 
-/// What is wrong with a protocol.
+/// A bug that can be injected.
 #[cfg_attr(not(test), allow(dead_code))]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Defect {
@@ -12,11 +12,11 @@ pub(crate) enum Defect {
     AckOnSend,
     /// One leader: session tokens are ignored.
     TokenIgnored,
-    /// A session that should stick to one replica uses another for each read.
+    /// A session that should stick to one replica picks a random one for each read.
     StickyWanders,
     /// One leader: a follower keeps its own entry where the leader has another.
     TruncationSkipped,
-    /// One leader: a leader goes on after its lease has run out.
+    /// One leader: a leader keeps serving after its lease has expired.
     FencingForgotten,
     /// One leader: a read of several keys does not show them all as of one moment.
     ViewTorn,
@@ -24,27 +24,27 @@ pub(crate) enum Defect {
     BudgetIgnored,
     /// Many leaders: a replica accepts an update although an earlier one is missing.
     GapPassed,
-    /// Many leaders: what came from elsewhere is passed on late.
+    /// Many leaders: updates from other leaders are forwarded late.
     PassedOnLate,
     /// Leaderless: a hint is dropped, and not delivered.
     HintDropped,
-    /// Leaderless: coordinators give out the same stamps.
+    /// Leaderless: coordinators assign equal timestamps to different writes.
     StampsTied,
-    /// Leaderless: a read answers before what it found is on W copies.
+    /// Leaderless: a read returns before its result is on W copies.
     WriteBackSkipped,
-    /// Leaderless: a write claims to have seen what its coordinator holds.
+    /// Leaderless: a write's causal context also covers the versions that its coordinator holds.
     ConflictCovered,
 }
 
-/// Whether the replicas of a system have a defect.
+/// Whether this defect is injected.
 #[cfg(test)]
-pub(crate) fn is(structure: &Structure, defect: Defect) -> bool {
+pub(crate) fn is_active(structure: &Structure, defect: Defect) -> bool {
     structure.defect == Some(defect)
 }
 
-/// Whether the replicas of a system have a defect. Outside tests they never have one.
+/// Always `false`: only tests inject defects.
 #[cfg(not(test))]
 #[inline(always)]
-pub(crate) const fn is(_: &Structure, _: Defect) -> bool {
+pub(crate) const fn is_active(_: &Structure, _: Defect) -> bool {
     false
 }

@@ -1,7 +1,7 @@
-//! The protocols. Each one is a [`Replica`]: a state machine that only queues effects.
+//! The replication protocols, and their interface. Each is a [`Replica`]: a state machine that only queues effects.
 //!
-//! A replica knows its id, the time on its own clock and the settings in force. It performs no effect itself, never
-//! sees true time, and draws random numbers only through [`Ctx`]. So the same replica runs under any driver.
+//! A replica knows its id, its own clock and the current settings. It performs no I/O, never sees true time, and draws random
+//! numbers only through [`Ctx`]. So the same code runs under either *driver*: the simulator or the model checker.
 
 use std::fmt::Debug;
 
@@ -28,53 +28,54 @@ pub mod streams;
 #[doc(hidden)]
 pub mod write_wait;
 
-/// The most replicas that a system has. A list with room for so many never needs the heap.
+/// The maximum number of replicas. A `SmallVec` of this capacity never allocates.
 const NODES_MAX: usize = *limits::NODES.end() as usize;
 
-/// A random part of a time span, in microseconds. The draw's size is read as a fraction of 2^64.
+/// Returns a random fraction of `span_us`. The draw's size is read as a fraction of 2^64.
 pub(crate) fn drawn_part_us(draw: Draw, span_us: u64) -> u64 {
     ((u128::from(draw.size) * u128::from(span_us)) >> u64::BITS) as u64
 }
 
 /// One replica: a state machine.
 ///
-/// For a protocol of your own, begin with [`crate::custom`]. It has a smaller trait, and says what a replica must note.
+/// For a protocol of your own, begin with [`crate::custom`]. It has a smaller trait, and lists the trace records that a replica
+/// must emit.
 pub trait Replica: Clone + Debug + PartialEq + Sized {
-    /// What replicas say to one another.
+    /// The messages between replicas.
     type Message: Message;
-    /// What it sets timers for.
+    /// Identifies a timer.
     type Timer: Copy + Debug + Ord;
-    /// What survives a crash.
+    /// The persistent state, which survives a crash.
     type Disk: Disk;
 
-    /// Whether its systems can have a proxy. If not, a driver needs no code for clients that coordinate.
+    /// Whether a system can have a proxy. If not, a driver needs no code for clients that coordinate.
     const MAY_HAVE_PROXY: bool = false;
 
-    /// Whether it is one of our own. Tests check their notes, so a run need not spend time on that.
+    /// Whether the protocol is built in. Tests check the trace records of those, so a run need not spend time on that.
     #[doc(hidden)]
     const IS_BUILT_IN: bool = false;
 
-    /// A replica of a new system, on an empty disk.
+    /// Creates a replica of a new system, on an empty disk.
     fn new(id: NodeId, structure: &Structure) -> Self;
 
-    /// Resets it to what [`Replica::new`] returns. It may keep its allocated memory.
+    /// Resets the replica to what [`Replica::new`] returns, perhaps keeping its allocations.
     fn renew(&mut self, id: NodeId, structure: &Structure) {
         *self = Self::new(id, structure);
     }
 
-    /// A replica that starts again from its disk.
+    /// Restarts a replica from its disk.
     fn recover(id: NodeId, structure: &Structure, settings: &Settings, disk: &Self::Disk) -> Self;
 
-    /// The replica starts, for the first time or again.
+    /// Called at the first start, and after each restart.
     fn on_start(&mut self, _: &mut Ctx<'_, Self>) {}
 
-    /// Another replica's message arrives.
+    /// Handles another replica's message.
     fn on_message(&mut self, from: NodeId, message: Self::Message, ctx: &mut Ctx<'_, Self>);
 
-    /// A client's request arrives.
+    /// Handles a client's request.
     fn on_request(&mut self, request: Request, ctx: &mut Ctx<'_, Self>);
 
-    /// A client's request arrives, with the values that it depends on. Only causal delivery has any.
+    /// Handles a client's request, given the values that it depends on. Only causal delivery has any.
     fn on_request_after(
         &mut self,
         request: Request,
@@ -84,25 +85,24 @@ pub trait Replica: Clone + Debug + PartialEq + Sized {
         self.on_request(request, ctx);
     }
 
-    /// The settings in force have changed. The replica may have to start something that was switched off.
+    /// Called when the settings have changed. The replica may have to start something that was switched off.
     fn on_settings(&mut self, _: &mut Ctx<'_, Self>) {}
 
-    /// Somebody orders that a replica becomes the leader: at once if `forced`, else when it has caught up with its
-    /// leader.
+    /// Handles an operator's order to promote `to`: at once if `forced`, else when it has caught up with its leader.
     fn on_order(&mut self, _to: NodeId, _forced: bool, _: &mut Ctx<'_, Self>) {}
 
-    /// Whoever is about to give an order has seen that a replica is up, and does not lead this partition.
+    /// Called before such an order, for a replica that was seen to be up and not leading this partition.
     fn on_seen_following(&mut self, _: NodeId, _: PartitionId) {}
 
-    /// The connection to a node has closed since its process crashed, or is open again since it restarted. A driver says
-    /// so only with [`notice_crashes`](crate::scenario::Options::notice_crashes).
+    /// Called when the connection to a node closes because its process crashed, or reopens after its restart. Only with
+    /// [`notice_crashes`](crate::scenario::Options::notice_crashes).
     fn on_connection(&mut self, _: NodeId, _is_open: bool, _: &mut Ctx<'_, Self>) {}
 
-    /// A timer goes off that the replica has set, and has neither cancelled nor reset since.
+    /// Handles a timer that has expired without being cancelled or reset.
     fn on_timer(&mut self, _: Self::Timer, _: &mut Ctx<'_, Self>) {}
 
-    /// Whether the timer continues unfinished work, and not work that is repeated at intervals.
-    /// By default it does, so the cluster is not at rest while a timer is set.
+    /// Whether the timer stands for unfinished work, as opposed to periodic work. The cluster is not quiescent while such a timer
+    /// is set.
     fn is_unfinished(_: Self::Timer) -> bool {
         true
     }
@@ -118,52 +118,52 @@ pub trait Replica: Clone + Debug + PartialEq + Sized {
         None
     }
 
-    /// For a search: the partition and the index up to which this timer applies a log, if it does that.
+    /// For the model checker: the partition and the index up to which this timer applies a log, if it does that.
     fn applying(_: Self::Timer) -> Option<(PartitionId, u32)> {
         None
     }
 
-    /// For a search: drops state that can no longer matter. The replica behaves the same without it.
+    /// For the model checker: drops state that can no longer matter. The replica behaves the same without it.
     fn tidy(&mut self, _: &Horizon<'_>) {}
 
-    /// For a search: whether this message makes no difference to the replica, now or later.
+    /// For the model checker: whether this message has no effect on the replica, now or later.
     fn ignores(&self, _from: NodeId, _: &Self::Message, _: &Horizon<'_>) -> bool {
         false
     }
 
-    /// For a search: whether a message that this replica has sent makes no difference to anybody, now or later. That
-    /// is so if it only asks for something that the replica no longer waits for.
+    /// For the model checker: whether a message that this replica has sent is obsolete, because it only requests something that
+    /// the replica no longer waits for.
     fn asks_in_vain(&self, _: &Self::Message, _: &Horizon<'_>) -> bool {
         false
     }
 
-    /// For a search: whether it would do anything differently if its clock stood still. Timers still go off.
+    /// For the model checker: whether the replica would behave differently if its clock stood still while timers still fire.
     fn minds_clock(_: &Horizon<'_>) -> bool {
         true
     }
 
-    /// For a search: a number that changes whenever it may ignore more messages than before.
+    /// For the model checker: a number that changes whenever [`Replica::ignores`] may hold for more messages than before.
     fn stage(&self) -> u64 {
         0
     }
 
-    /// A change that the replica asked to persist is on its disk now. Changes persist in the order of the requests.
+    /// Called when a change has reached the disk. Changes persist in the order in which they were requested.
     fn on_persisted(&mut self, _: <Self::Disk as Disk>::Change, _: &mut Ctx<'_, Self>) {}
 
-    /// What it has noted since the last call, beside its effects. A driver asks after each event.
+    /// Drains the details recorded since the last call. A driver calls this after each event.
     fn take_details(&mut self) -> Vec<DetailKind> {
         Vec::new()
     }
 
-    /// Asserts what is true of its state between events, under any settings and faults. A driver calls it after each
-    /// event, but only in builds with debug assertions.
+    /// Asserts the invariants that hold between events, under any settings and faults. A driver calls this after each event, but
+    /// only in builds with debug assertions.
     fn assert_invariants(&self) {}
 
     /// The replica's state, for display. The caller sets `up`.
     fn view(&self, settings: &Settings) -> NodeView;
 }
 
-/// A replica's view, in which a key that no write has reached has its first value.
+/// Returns a replica's view, in which unwritten keys have their initial values.
 pub(crate) fn view_of<R: Replica>(replica: &R, settings: &Settings) -> NodeView {
     let mut view = replica.view(settings);
     for (key, held) in (0..).zip(&mut view.held) {
@@ -172,55 +172,54 @@ pub(crate) fn view_of<R: Replica>(replica: &R, settings: &Settings) -> NodeView 
     view
 }
 
-/// A timer that is set, and the moment at which somebody looks at it.
+/// A pending timer, and the moment at which it is displayed.
 #[derive(Clone, Copy, Debug)]
 #[non_exhaustive]
 pub struct TimerSeen<'a> {
-    /// When it goes off, by the replica's clock.
+    /// When the timer fires, by the replica's clock.
     pub due: LocalTime,
-    /// That clock.
+    /// The current time on the replica's clock.
     pub now: LocalTime,
     /// The part of the scenario that can't change during a run.
     pub structure: &'a Structure,
-    /// What is in force now.
+    /// The current settings.
     pub settings: &'a Settings,
 }
 
-/// How far a search looks ahead. This decides what its replicas can forget.
+/// How far the model checker looks ahead. This decides what replicas can forget.
 #[derive(Clone, Copy, Debug)]
 pub struct Horizon<'a> {
     /// The settings, which stay in force for the whole search.
     pub settings: &'a Settings,
-    /// The time until which timers go off, in microseconds. 0 if none ever goes off.
+    /// The time until which timers fire, in microseconds. 0 if none ever fires.
     pub time_us: u64,
 }
 
-/// What survives a crash.
+/// A replica's persistent state, which survives a crash.
 pub trait Disk: Clone + Debug + PartialEq {
-    /// One change to it, atomic.
+    /// One atomic change.
     type Change: Clone + Debug + PartialEq;
 
-    /// An empty one.
+    /// Creates an empty disk.
     fn empty(structure: &Structure) -> Self;
 
-    /// The one that takes the place of a lost disk.
+    /// Creates the replacement for a lost disk.
     fn replacement(structure: &Structure) -> Self {
         Self::empty(structure)
     }
 
-    /// Resets it to what [`Disk::empty`] returns. It may keep its allocated memory.
+    /// Resets the disk to what [`Disk::empty`] returns, perhaps keeping its allocations.
     fn renew(&mut self, structure: &Structure) {
         *self = Self::empty(structure);
     }
 
-    /// Makes a change.
+    /// Applies a change.
     fn apply(&mut self, change: &Self::Change);
 
-    /// The disk of a replica that is restored from this copy. `until` is a time on the leader's clock, in
-    /// microseconds. It cuts a log off after the last entry that was appended by then. A disk without a log ignores
-    /// it.
+    /// Returns the disk that results from restoring this backup. `until`, a time on the leader's clock, truncates a log after the
+    /// last entry that was appended by then. A disk without a log ignores it.
     ///
-    /// The copy lacks whatever the replica has acknowledged or promised since it was made. That is the point.
+    /// By design, the backup lacks whatever the replica has acknowledged or promised since it was made.
     fn restored(&self, until: Option<LocalTime>) -> Self;
 
     /// The disk after a crash that loses its cache. `flushed` is the disk at its last flush.
@@ -238,20 +237,20 @@ pub trait Disk: Clone + Debug + PartialEq {
     }
 }
 
-/// What replicas say to one another.
+/// A message between replicas.
 pub trait Message: Clone + Debug + PartialEq {
-    /// Its kind.
+    /// The kind of message.
     fn kind(&self) -> MessageKind;
 
     /// Identifies the message among those of its kind on its link.
     fn topic(&self) -> Topic;
 
-    /// What it carries, for display and for proofs.
+    /// A summary of the payload, for display and for the evidence of violations.
     fn carries(&self) -> Carries {
         Carries::default()
     }
 
-    /// How many writes it carries. Some entries of a log are not writes.
+    /// How many writes the message carries. Some entries of a log are not writes.
     fn writes(&self) -> u32 {
         self.carries().entries.into()
     }
@@ -275,15 +274,15 @@ pub enum Request {
     },
     /// Asks who leads, and whether the replica is up.
     Ask {
-        /// Who asks.
+        /// The client.
         client: ClientId,
-        /// Counts the questions of this client.
+        /// The sequence number of this query.
         number: u32,
     },
 }
 
 impl Request {
-    /// Who asks.
+    /// The client that sent the request.
     pub fn client(&self) -> ClientId {
         match self {
             Request::Do { op, .. } => op.client,
@@ -292,15 +291,15 @@ impl Request {
     }
 }
 
-/// What a request says in addition to the operation itself.
+/// A request's options and metadata.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Terms {
     /// A read with a session token: only a replica whose history has this entry may answer.
     pub token: Option<Position>,
     /// Leaderless: W or R for this request alone, if it names one.
     pub quorum: Option<u8>,
-    /// Version vectors: what the client has seen of the key that it writes. Boxed to keep requests small, since most
-    /// of them have none. A read has seen nothing, and names the copies of its `ask` here.
+    /// Version vectors: the causal context of a write. Boxed to keep requests small, since most of them have none. A read has no
+    /// context, and uses the field for the copies of its `ask`.
     pub seen: Option<Box<Vector>>,
     /// One leader: two writes with the same idempotency key count as one write.
     pub idempotency_key: Option<IdempotencyKey>,
@@ -309,17 +308,17 @@ pub struct Terms {
 }
 
 impl Terms {
-    /// What the client has seen of the key that it writes.
+    /// The causal context: the versions of the written key that the client has seen.
     pub fn context(&self) -> Vector {
         self.seen.as_deref().copied().unwrap_or_default()
     }
 
-    /// Leaderless: lets a read name a copy that it asks.
+    /// Leaderless: adds a copy to those that a read must query.
     pub(crate) fn name_copy(&mut self, node: NodeId) {
         self.seen.get_or_insert_default().0[usize::from(node.0)] = 1;
     }
 
-    /// Leaderless: the copies that a read names, as bits.
+    /// Leaderless: the copies that a read must query, as a bitmask.
     pub(crate) fn named_copies(&self) -> u16 {
         let marks = self.seen.iter().flat_map(|marks| (0..).zip(marks.0));
         marks.fold(0, |bits, (node, mark): (u16, u16)| bits | mark << node)
@@ -329,16 +328,16 @@ impl Terms {
 /// How far a replica is behind its leader, as far as it knows.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Lag {
-    /// How long it has been behind, in microseconds. 0 if nothing is missing.
+    /// How long the replica has been behind, in microseconds. 0 if nothing is missing.
     pub us: u64,
-    /// How many entries it does not show yet.
+    /// How many entries are not visible there yet.
     pub entries: u32,
 }
 
-/// A leader that somebody has heard of.
+/// The leader as a replica or client last knew it.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct KnownLeader {
-    /// Its epoch. The higher epoch is the newer one.
+    /// The leader's epoch. A higher one is newer.
     pub epoch: u32,
     /// The leader's id, if it is known.
     pub node: Option<NodeId>,
@@ -350,11 +349,11 @@ pub type Items = SmallVec<(KeyId, NodeId, Held), 1>;
 /// What a replica answers a client.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Reply {
-    /// "Done."
+    /// Acknowledges a write.
     Done {
         /// The write.
         op: OpId,
-        /// Its version.
+        /// The version that the write got.
         version: Version,
     },
     /// What a read returns.
@@ -365,10 +364,10 @@ pub enum Reply {
         partition: PartitionId,
         /// The values.
         items: Items,
-        /// One leader: the position up to which the answering replica showed its log. Otherwise the beginning.
+        /// One leader: the position up to which the answering replica had applied its log. Otherwise the beginning.
         upto: Position,
     },
-    /// "My history does not have what your token names": ask the leader.
+    /// The replica lacks the entry that the session token names. The client should ask the leader.
     TooStale {
         /// The read.
         op: OpId,
@@ -387,7 +386,7 @@ pub enum Reply {
         /// The operation.
         op: OpId,
     },
-    /// "I am not the leader": nothing was done.
+    /// The replica is not the leader. Nothing was done.
     NotLeader {
         /// The operation.
         op: OpId,
@@ -396,9 +395,9 @@ pub enum Reply {
         /// The leader that the replica knows of, if any.
         leader: KnownLeader,
     },
-    /// "I am here, and these lead."
+    /// The answer to [`Request::Ask`]: the replica is up, and knows these leaders.
     Told {
-        /// The question's number.
+        /// The sequence number of the query.
         number: u32,
         /// By partition.
         leaders: SmallVec<KnownLeader, 2>,
@@ -409,11 +408,11 @@ pub enum Reply {
 }
 
 impl Reply {
-    /// The values that travel with this reply, by the details that were noted with it.
+    /// The siblings that a write's acknowledgement returns, looked up in the details that were recorded with it.
     pub(crate) fn returned(&self, details: &[DetailKind]) -> Box<[Held]> {
         let returned = details.iter().find_map(|detail| match (self, detail) {
-            (Reply::Done { op: done, .. }, DetailKind::Returned { op, values, .. }) => {
-                (op == done).then(|| values.as_slice().into())
+            (Reply::Done { op: acked_op, .. }, DetailKind::Returned { op, values, .. }) => {
+                (op == acked_op).then(|| values.as_slice().into())
             }
             _ => None,
         });
@@ -421,7 +420,7 @@ impl Reply {
     }
 }
 
-/// What a replica wants done.
+/// A side effect that a replica asks its driver to perform.
 #[derive(Debug)]
 pub enum Effect<R: Replica> {
     /// Send to another replica.
@@ -434,23 +433,23 @@ pub enum Effect<R: Replica> {
     CancelTimer(R::Timer),
     /// Write to disk.
     Persist(<R::Disk as Disk>::Change),
-    /// Record that this happened.
+    /// Add a record to the trace.
     Note(Kind),
 }
 
-/// What a replica has at hand while it handles something.
+/// The context in which a replica handles an event.
 pub struct Ctx<'a, R: Replica> {
-    /// Its own clock.
+    /// The time on the replica's clock.
     pub now: LocalTime,
     /// The part of the scenario that can't change during a run.
     pub structure: &'a Structure,
-    /// What is in force now.
+    /// The current settings.
     pub settings: &'a Settings,
     /// Random numbers, by address.
     pub chance: &'a mut Rng,
-    /// How long things wait in its streams.
+    /// The current delays of the replica's streams.
     pub waits: Waits<'a>,
-    /// What it wants done, in order.
+    /// The queued effects, in order.
     pub effects: &'a mut Vec<Effect<R>>,
 }
 
@@ -485,21 +484,20 @@ impl<R: Replica> Ctx<'_, R> {
         in_place::push(self.effects, || Effect::Persist(change));
     }
 
-    /// Records that something happened.
+    /// Adds a record to the trace.
     #[cfg_attr(not(any(feature = "parts", debug_assertions)), inline(always))]
     pub fn note(&mut self, kind: Kind) {
         in_place::push(self.effects, || Effect::Note(kind));
     }
 
-    /// How long something waits before its stream sends it, in microseconds.
+    /// How long a message waits before its stream sends it, in microseconds.
     pub fn unsent_us(&mut self, stream: StreamId) -> u64 {
         self.waits
             .unsent_us(stream, self.structure, self.settings, self.chance)
     }
 
-    /// How long a sender waits for the acknowledgement of what it sends now, before it sends that again, in
-    /// microseconds. Real streams are connections, which know that something is only late. So if the way there
-    /// takes longer than the usual patience, that begins after the arrival.
+    /// The retransmission timeout for a message that is sent now, in microseconds. Real streams are connections, which know that
+    /// a message is only late. So if it takes longer than `resend_us` to arrive, the timeout starts at its arrival.
     pub fn patience_us(&mut self, stream: StreamId) -> u64 {
         let (structure, settings) = (self.structure, self.settings);
         let wire_us = self
@@ -513,12 +511,12 @@ impl<R: Replica> Ctx<'_, R> {
         self.unsent_us(stream) + late_us + settings.resend_us
     }
 
-    /// How long something from a stream waits on the receiver's disk before it is applied, in microseconds.
+    /// How long a write from a stream waits on the receiver's disk before it is applied, in microseconds.
     pub fn unapplied_us(&mut self, stream: StreamId) -> u64 {
-        let waits_us = self
+        let lag_us = self
             .waits
             .unapplied_us(stream, self.structure, self.settings, self.chance);
-        self.settings.apply_us + waits_us
+        self.settings.apply_us + lag_us
     }
 
     /// Draws at an address.

@@ -1,13 +1,13 @@
-//! The streams by which replicas forward writes, and where messages in them wait.
+//! Replication streams: the ordered channels between replicas, and the model of their lag.
 //!
 //! Replication lag can arise in three places, and they matter differently:
 //! - *unsent*, at the sender: if the sender crashes, these writes are lost with it;
 //! - *on the wire*: these writes arrive, whatever happens to the sender;
 //! - *unapplied*, at the receiver: these writes are on a disk there, but reads don't show them yet.
 //!
-//! A log is sent in order. So if the acknowledgement rule counts a follower, "done" waits for earlier writes that are
-//! unsent or on the wire. There is one exception: where the scenario does not say where the lag is, the usual lag lets
-//! no backlog grow at the sender, because clients wait. Then what would be unsent lies in applying.
+//! A log is sent in order. So if the ack rule counts a follower, an acknowledgement waits for earlier writes that are unsent or
+//! on the wire. One exception: if the scenario does not say where the lag is, no backlog grows at the sender outside lag spikes,
+//! because clients wait. The unsent part of the lag then counts as unapplied.
 
 use crate::faults::Faults;
 use crate::primitives::delay::Delay;
@@ -24,7 +24,7 @@ pub(crate) type StreamId = (NodeId, NodeId, PartitionId);
 /// All streams that have carried something.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Streams {
-    /// By the stream's id as one number, which is quicker to find.
+    /// Keyed by the packed id, which is quicker to look up.
     by_id: Ordered<u32, Stream>,
 }
 
@@ -32,16 +32,16 @@ pub struct Streams {
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 struct Stream {
     /// When the last message leaves the sender.
-    leaves: SimTime,
+    last_departure: SimTime,
     /// When the stream can take the next message.
-    free: SimTime,
+    free_at: SimTime,
     /// When the last message arrives.
-    arrives: SimTime,
+    last_arrival: SimTime,
 }
 
 impl Streams {
-    /// When a message that is ready to be sent leaves, after waiting for at least `wait_us`. It takes up
-    /// the stream for `takes_us`.
+    /// Reserves the stream for a message that waits for at least `wait_us` and occupies it for `takes_us`. Returns when the
+    /// message leaves.
     pub(crate) fn leave(
         &mut self,
         id: StreamId,
@@ -49,31 +49,34 @@ impl Streams {
         wait_us: u64,
         takes_us: u64,
     ) -> SimTime {
-        let stream = self.stream(id);
-        let leaves = now.after_us(wait_us).max(stream.leaves).max(stream.free);
-        (stream.leaves, stream.free) = (leaves, leaves.after_us(takes_us));
+        let stream = self.stream_mut(id);
+        let leaves = now
+            .after_us(wait_us)
+            .max(stream.last_departure)
+            .max(stream.free_at);
+        (stream.last_departure, stream.free_at) = (leaves, leaves.after_us(takes_us));
         leaves
     }
 
-    /// When a message arrives that would by itself arrive at `at`: not before those that were sent earlier.
-    pub(crate) fn arrive(&mut self, id: StreamId, at: SimTime) -> SimTime {
-        let stream = self.stream(id);
-        stream.arrives = at.max(stream.arrives.after_us(1));
-        stream.arrives
+    /// Returns when a message arrives: at `earliest`, but after those that were sent before it.
+    pub(crate) fn arrive(&mut self, id: StreamId, earliest: SimTime) -> SimTime {
+        let stream = self.stream_mut(id);
+        stream.last_arrival = earliest.max(stream.last_arrival.after_us(1));
+        stream.last_arrival
     }
 
-    /// A message of the stream was held up: what is sent from now on arrives after `last`.
-    pub(crate) fn held_up(&mut self, id: StreamId, last: SimTime) {
-        let stream = self.stream(id);
-        stream.arrives = stream.arrives.max(last);
+    /// Makes later messages arrive after `delayed_until`, when a delayed one does.
+    pub(crate) fn held_up(&mut self, id: StreamId, delayed_until: SimTime) {
+        let stream = self.stream_mut(id);
+        stream.last_arrival = stream.last_arrival.max(delayed_until);
     }
 
-    fn stream(&mut self, id: StreamId) -> &mut Stream {
+    fn stream_mut(&mut self, id: StreamId) -> &mut Stream {
         debug_assert!(id.0 != id.1, "no replica streams to itself");
         self.by_id.or_insert(packed(id), Stream::default())
     }
 
-    fn known(&self, id: StreamId) -> Stream {
+    fn state_of(&self, id: StreamId) -> Stream {
         self.by_id.get(packed(id)).copied().unwrap_or_default()
     }
 }
@@ -82,7 +85,7 @@ fn packed((from, to, partition): StreamId) -> u32 {
     u32::from_be_bytes([0, from.0, to.0, partition.0])
 }
 
-/// What a replica can ask the world about its own streams. It does not reveal the true time.
+/// Lets a replica query the delays of its streams, without revealing true time.
 #[derive(Clone, Copy, Debug)]
 pub struct Waits<'a> {
     now: SimTime,
@@ -91,7 +94,7 @@ pub struct Waits<'a> {
 }
 
 impl<'a> Waits<'a> {
-    /// The waits at this moment.
+    /// The delays at this moment.
     pub fn new(now: SimTime, streams: &'a Streams, faults: &'a Faults) -> Self {
         Waits {
             now,
@@ -109,7 +112,7 @@ impl<'a> Waits<'a> {
         rng: &mut Rng,
     ) -> u64 {
         let wait_us = unsent_us(id, self.now, structure, settings, rng);
-        wait_us.max(self.streams.known(id).free.since_us(self.now))
+        wait_us.max(self.streams.state_of(id).free_at.since_us(self.now))
     }
 
     /// How long a message that leaves now is on the wire, unless it is lost, in microseconds.
@@ -120,16 +123,17 @@ impl<'a> Waits<'a> {
         settings: &Settings,
         rng: &mut Rng,
     ) -> u64 {
-        let (from, to) = (Place::Node(id.0), Place::Node(id.1));
+        let (sender, receiver, _) = id;
+        let (from, to) = (Place::Node(sender), Place::Node(receiver));
         let network = &settings.network;
         let link = DrawAddress::link(from, to, PartitionId(0));
-        let way_us = rng.delay_us(&network.lag.on_the_wire, link, self.now, LINK_CHANGES_US);
-        let (here, there) = (structure.region_of(from), structure.region_of(to));
-        let far_us = network.distance_us(here, there, structure.regions);
-        let late_us = late_on_the_wire_us(id, self.now, &network.lag, rng);
-        let alone_us = way_us + late_us + far_us + self.faults.slow_us(from, to);
-        // It does not overtake earlier messages.
-        alone_us.max(self.streams.known(id).arrives.since_us(self.now))
+        let base_us = rng.delay_us(&network.lag.on_the_wire, link, self.now, LINK_CHANGES_US);
+        let (from_region, to_region) = (structure.region_of(from), structure.region_of(to));
+        let distance_us = network.distance_us(from_region, to_region, structure.regions);
+        let spike_us = late_on_the_wire_us(id, self.now, &network.lag, rng);
+        let unqueued_us = base_us + spike_us + distance_us + self.faults.slow_us(from, to);
+        // A message does not overtake earlier ones.
+        unqueued_us.max(self.streams.state_of(id).last_arrival.since_us(self.now))
     }
 
     /// How long a write that is on the receiver's disk now waits before reads show it, in microseconds.
@@ -140,11 +144,11 @@ impl<'a> Waits<'a> {
         settings: &Settings,
         rng: &mut Rng,
     ) -> u64 {
-        held_us(End::Receiver, id, self.now, structure, settings, rng)
+        wait_at_end_us(End::Receiver, id, self.now, structure, settings, rng)
     }
 }
 
-/// How long a message waits at the sender, apart from other messages in its stream, in microseconds.
+/// How long a message waits at the sender, not counting the queue of its stream, in microseconds.
 pub fn unsent_us(
     id: StreamId,
     now: SimTime,
@@ -152,7 +156,7 @@ pub fn unsent_us(
     settings: &Settings,
     rng: &mut Rng,
 ) -> u64 {
-    held_us(End::Sender, id, now, structure, settings, rng)
+    wait_at_end_us(End::Sender, id, now, structure, settings, rng)
 }
 
 /// How much longer than usual a message that leaves now is on the wire, in microseconds.
@@ -162,11 +166,11 @@ pub(crate) fn late_on_the_wire_us(
     lag: &LagPlaces,
     rng: &mut Rng,
 ) -> u64 {
-    in_spike_us(id, now, lag, rng, |spikes| spikes.on_the_wire_us)
+    spike_delay_us(id, now, lag, rng, |spikes| spikes.on_the_wire_us)
 }
 
 /// How long a message waits now at one end of its stream.
-fn held_us(
+fn wait_at_end_us(
     end: End,
     id: StreamId,
     now: SimTime,
@@ -175,40 +179,45 @@ fn held_us(
     rng: &mut Rng,
 ) -> u64 {
     let lag = &settings.network.lag;
-    let [usual, spike] = rest_of(id, structure, settings).map(|rest| rest.parts_at(end));
-    let link = DrawAddress::link(Place::Node(id.0), Place::Node(id.1), id.2);
-    let mut usual_us = |waits: bool, place: &Delay| {
-        if waits {
-            rng.delay_us(place, link, now, LINK_CHANGES_US)
+    let [
+        [has_unsent, has_unapplied],
+        [has_unsent_spike, has_unapplied_spike],
+    ] = lag_placements(id, structure, settings).map(|placement| placement.parts_at(end));
+    let (from, to, partition) = id;
+    let link = DrawAddress::link(Place::Node(from), Place::Node(to), partition);
+    let mut draw_us = |is_at_this_end: bool, delay: &Delay| {
+        if is_at_this_end {
+            rng.delay_us(delay, link, now, LINK_CHANGES_US)
         } else {
             0
         }
     };
-    let usual_us = usual_us(usual[0], &lag.unsent) + usual_us(usual[1], &lag.unapplied);
-    let most_us = |spikes: LagSpikes| {
-        u64::from(spike[0]) * spikes.unsent_us + u64::from(spike[1]) * spikes.unapplied_us
+    let usual_us = draw_us(has_unsent, &lag.unsent) + draw_us(has_unapplied, &lag.unapplied);
+    let max_us = |spikes: LagSpikes| {
+        u64::from(has_unsent_spike) * spikes.unsent_us
+            + u64::from(has_unapplied_spike) * spikes.unapplied_us
     };
-    usual_us + in_spike_us(id, now, lag, rng, most_us)
+    usual_us + spike_delay_us(id, now, lag, rng, max_us)
 }
 
-/// How much longer than usual a message waits now. `most_us` is how much that can be in a spike.
+/// The extra delay that a lag spike causes now. `max_us` gives its upper limit.
 ///
-/// Nothing waits beyond the end of a spike. So the lag grows as time passes, and all that has waited goes on together.
-fn in_spike_us(
+/// Nothing waits beyond the end of a spike. So the lag grows as time passes, and the backlog is released at once.
+fn spike_delay_us(
     (from, to, partition): StreamId,
     now: SimTime,
     lag: &LagPlaces,
     rng: &mut Rng,
-    most_us: impl FnOnce(LagSpikes) -> u64,
+    max_us: impl FnOnce(LagSpikes) -> u64,
 ) -> u64 {
     let Some(spikes) = lag.spikes else { return 0 };
-    let place = if spikes.together {
+    let address = if spikes.together {
         DrawAddress::spikes(from, from, PartitionId(0))
     } else {
         DrawAddress::spikes(from, to, partition)
     };
-    let left_us = rng.left_us(place, now, spikes.spells);
-    most_us(spikes).min(left_us)
+    let left_us = rng.left_us(address, now, spikes.spells);
+    max_us(spikes).min(left_us)
 }
 
 /// An end of a stream.
@@ -218,9 +227,9 @@ enum End {
     Receiver,
 }
 
-/// Where a stream's lag lies, apart from the time on the wire.
+/// Where a stream's lag arises, apart from the time on the wire.
 #[derive(Clone, Copy)]
-enum Rest {
+enum LagPlacement {
     /// As the settings split it.
     Split,
     /// All of it at the sender.
@@ -229,26 +238,30 @@ enum Rest {
     Unapplied,
 }
 
-impl Rest {
-    /// Whether the unsent part of the lag, and the unapplied part, lie at this end.
+impl LagPlacement {
+    /// Whether the unsent part of the lag, and whether the unapplied part, arises at this end.
     fn parts_at(self, end: End) -> [bool; 2] {
         match self {
-            Rest::Split => [end == End::Sender, end == End::Receiver],
-            Rest::Unsent => [end == End::Sender; 2],
-            Rest::Unapplied => [end == End::Receiver; 2],
+            LagPlacement::Split => [end == End::Sender, end == End::Receiver],
+            LagPlacement::Unsent => [end == End::Sender; 2],
+            LagPlacement::Unapplied => [end == End::Receiver; 2],
         }
     }
 }
 
-/// Where the usual lag lies, and what is added to it in a spike.
-fn rest_of((_, to, _): StreamId, structure: &Structure, settings: &Settings) -> [Rest; 2] {
+/// The placement of the usual lag, and that of the extra lag in a spike.
+fn lag_placements(
+    (_, to, _): StreamId,
+    structure: &Structure,
+    settings: &Settings,
+) -> [LagPlacement; 2] {
     if !structure.has_one_log() {
         // With many leaders, a leader shows a write as soon as it has it.
         let region = structure.region_of(Place::Node(to));
         return if structure.leader_of(region) == to {
-            [Rest::Unsent; 2]
+            [LagPlacement::Unsent; 2]
         } else {
-            [Rest::Split; 2]
+            [LagPlacement::Split; 2]
         };
     }
     let is_waited_for = match settings.ack {
@@ -257,9 +270,9 @@ fn rest_of((_, to, _): StreamId, structure: &Structure, settings: &Settings) -> 
         Ack::SemiSync { .. } | Ack::Sync | Ack::Quorum | Ack::InSync { .. } => true,
     };
     if is_waited_for && !settings.network.lag.is_known {
-        [Rest::Unapplied, Rest::Split]
+        [LagPlacement::Unapplied, LagPlacement::Split]
     } else {
-        [Rest::Split; 2]
+        [LagPlacement::Split; 2]
     }
 }
 

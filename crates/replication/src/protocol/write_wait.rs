@@ -1,4 +1,4 @@
-//! Whom a write waits for before it is acknowledged.
+//! The ack rules: how many replicas, and which, must have a write before it is acknowledged.
 
 use crate::primitives::ids::{KeyId, NodeId};
 use crate::scenario::{Ack, MemberWait, Options, ProtocolKind, Quorum, Scenario, Structure};
@@ -8,15 +8,15 @@ use crate::scenario::{Ack, MemberWait, Options, ProtocolKind, Quorum, Scenario, 
 pub struct LeaderState {
     /// The leader.
     pub id: NodeId,
-    /// Whether semi-sync has stopped waiting.
+    /// Whether semi-sync has timed out and fallen back to asynchronous replication.
     pub fallen_back: bool,
-    /// The replicas that it considers connected, as bits.
+    /// The replicas that the leader considers connected, as a bitmask.
     pub connected: u16,
-    /// The members of the in-sync set, as bits.
+    /// The members of the in-sync set, as a bitmask.
     pub in_sync: u16,
 }
 
-/// W while nothing fails: how many replicas have a write when it is acknowledged.
+/// Returns the write quorum W while nothing fails: how many replicas have a write when it is acknowledged.
 pub fn write_quorum(scenario: &Scenario) -> u8 {
     let (settings, structure) = (&scenario.settings, &scenario.structure);
     let ack = match structure.kind {
@@ -36,48 +36,53 @@ pub fn write_quorum(scenario: &Scenario) -> u8 {
             .need();
         }
     };
-    let all = (1 << structure.nodes) - 1;
+    let all_nodes = (1 << structure.nodes) - 1;
     let leader = LeaderState {
         id: NodeId(0),
         fallen_back: false,
-        connected: all,
-        in_sync: all,
+        connected: all_nodes,
+        in_sync: all_nodes,
     };
-    awaited_followers(ack, &scenario.settings.options, structure, leader).0 + 1
+    let (followers, _) = awaited_followers(ack, &settings.options, structure, leader);
+    followers + 1
 }
 
-/// How many followers a leader waits for, and which ones count.
+/// Returns how many followers a leader waits for, and which ones count.
 pub fn awaited_followers(
     ack: Ack,
     options: &Options,
     structure: &Structure,
     leader: LeaderState,
 ) -> (u8, Vec<NodeId>) {
-    let among = |bits: u16| move |node: &NodeId| *node != leader.id && bits & node.bit() != 0;
-    let followers = |bits| Vec::from_iter(structure.replicas().filter(among(bits)));
-    let need = replicas_needed(ack, structure.nodes, leader.fallen_back, || leader.in_sync)
+    let is_follower_in =
+        |mask: u16| move |node: &NodeId| *node != leader.id && mask & node.bit() != 0;
+    let followers = |mask| Vec::from_iter(structure.replicas().filter(is_follower_in(mask)));
+    let needed = replicas_needed(ack, structure.nodes, leader.fallen_back, || leader.in_sync)
         .saturating_sub(1);
     let connected = followers(leader.connected);
     match ack {
         Ack::Quorum
             if options.waits_for_members != MemberWait::Majority
-                && connected.len() >= need.into() =>
+                && connected.len() >= needed.into() =>
         {
             (connected.len() as u8, connected)
         }
         Ack::Standbys {
             first: true, list, ..
         } => (
-            need,
+            needed,
             list.iter()
-                .filter(among(leader.connected))
-                .take(need.into())
+                .filter(is_follower_in(leader.connected))
+                .take(needed.into())
                 .collect(),
         ),
-        Ack::Standbys { list, .. } => (need, list.iter().filter(among(u16::MAX)).collect()),
+        Ack::Standbys { list, .. } => (
+            needed,
+            list.iter().filter(is_follower_in(u16::MAX)).collect(),
+        ),
         Ack::InSync { .. } if options.ack_leader_alone => (0, followers(u16::MAX)),
-        Ack::InSync { .. } => (need, followers(leader.in_sync)),
-        _ => (need, followers(u16::MAX)),
+        Ack::InSync { .. } => (needed, followers(leader.in_sync)),
+        _ => (needed, followers(u16::MAX)),
     }
 }
 

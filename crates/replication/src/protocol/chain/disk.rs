@@ -1,9 +1,9 @@
-//! What survives a crash: a replica's log, and the manager's chain.
+//! The persistent state under chain replication: a replica's log, and the manager's configuration.
 
 use std::sync::Arc;
 
+use super::PARTITION;
 use super::config::Config;
-use super::wire::PARTITION;
 use crate::primitives::ids::{Held, KeyId, NodeId, OpId, Position, Value, Version, WriteId};
 use crate::primitives::shared::Shared;
 use crate::primitives::time::LocalTime;
@@ -15,7 +15,7 @@ use crate::trace::Kind;
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Entry {
     pub(super) position: Position,
-    /// The head's clock when it took the write.
+    /// The head's clock when it accepted the write.
     pub(super) at: LocalTime,
     pub(super) op: OpId,
     pub(super) write: WriteId,
@@ -44,11 +44,11 @@ impl Entry {
 
 /// The entry at an index of a log, from 1.
 pub(super) fn entry(log: &Shared<Entry>, index: u32) -> Option<Entry> {
-    let place = (index as usize).checked_sub(1)?;
-    (place < log.len()).then(|| log[place])
+    let offset = (index as usize).checked_sub(1)?;
+    (offset < log.len()).then(|| log[offset])
 }
 
-/// Its position, or the beginning if there is no such entry.
+/// The position of the entry at `index`, or the beginning if there is no such entry.
 pub(super) fn position(log: &Shared<Entry>, index: u32) -> Position {
     entry(log, index).map_or_else(Position::default, |entry| entry.position)
 }
@@ -57,9 +57,9 @@ pub(super) fn position(log: &Shared<Entry>, index: u32) -> Position {
 #[derive(Clone, Debug, PartialEq)]
 pub struct Store {
     pub(super) log: Shared<Entry>,
-    /// The manager's last chain. A replica keeps none.
+    /// The manager's last configuration. A replica stores none.
     pub(super) config: Option<Arc<Config>>,
-    /// Whether it may have lost entries: it was replaced, restored or not flushed, and has got no entry since.
+    /// Whether the disk may have lost entries: it was replaced, restored or not flushed, and has got no entry since.
     pub(super) is_suspect: bool,
 }
 
@@ -67,11 +67,11 @@ pub struct Store {
 #[derive(Clone, Debug, PartialEq)]
 #[non_exhaustive]
 pub enum StoreChange {
-    /// The log gets these entries.
+    /// Appends these entries.
     Append(Vec<Entry>),
-    /// The log keeps only so many entries.
+    /// Truncates the log to this length.
     Truncate(u32),
-    /// The manager has a new chain.
+    /// Stores the manager's new configuration.
     Config(Arc<Config>),
 }
 

@@ -1,11 +1,14 @@
-//! A replica of a chain: its log, and what it does as the head, in the middle or as the tail.
+//! A replica under chain replication: its log, and what it does as the head, in the middle or as the tail.
+//!
+//! Each member persists an entry, applies it (which makes it visible to reads), and forwards it to its successor. The tail
+//! acknowledges it to the client. A member is *ready* once it has caught up in the configuration that it joined.
 
 use std::sync::Arc;
 
-use super::config::{Config, FIRST_LIFE};
+use super::config::{Config, FIRST_INCARNATION};
 use super::disk::{self, Entry, Store, StoreChange};
-use super::wire::{Body, Envelope, Outbox, PARTITION, Report};
-use super::{ChainCtx, Timer};
+use super::wire::{Body, Envelope, Outbox, Report};
+use super::{ChainCtx, PARTITION, Timer};
 use crate::primitives::ids::{
     Change, Held, KeyId, KeySet, NodeId, OpId, Position, Value, Version, WriteId,
 };
@@ -15,50 +18,50 @@ use crate::scenario::Structure;
 use crate::trace::Kind;
 use crate::view::{EntryView, LogView, Role};
 
-/// A replica.
 #[derive(Clone, Debug, PartialEq)]
 pub(super) struct Member {
     id: NodeId,
-    /// `None` after a restart, until it has looked at its clock.
-    life: Option<i64>,
-    /// Whether it began this life with a disk that may have lost entries.
+    /// The incarnation number: the clock at the last restart. `None` between recovery and `start`.
+    incarnation: Option<i64>,
+    /// Whether this incarnation began with a disk that may have lost entries.
     is_suspect: bool,
     config: Arc<Config>,
-    /// The number of the chain that it joined, once it has caught up since.
+    /// The number of the configuration that it joined, once it has caught up.
     ready_since: Option<u32>,
-    /// While it catches up: how many entries it must show.
+    /// While catching up: how many entries must be applied.
     catches_up_to: Option<u32>,
     log: Shared<Entry>,
     persisted: u32,
-    /// How many entries reads show. It passes on only these.
+    /// How many entries are visible to reads. Only these are forwarded.
     applied: u32,
     /// How many entries the tail is known to have.
     committed: u32,
-    pub shown: Vec<Held>,
-    /// `None` until its successor has said what it has.
+    /// The values after the applied entries, by key.
+    pub visible_values: Vec<Held>,
+    /// `None` until the successor has reported its log.
     link: Option<Link>,
-    /// The reads that wait until it has caught up as the new tail.
-    parked: Vec<(OpId, KeySet)>,
+    /// Reads that wait until this new tail has caught up.
+    parked_reads: Vec<(OpId, KeySet)>,
     outbox: Outbox,
 }
 
-/// How far its successor's log is the same as its own.
+/// How much of this log the successor has.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 struct Link {
-    /// For certain.
+    /// How many entries are known to match.
     matched: u32,
-    /// If all that was sent arrives.
+    /// How many entries match if all that was sent arrives.
     sent: u32,
-    /// Whether the successor may still wait for the first entries of this chain.
+    /// Whether the successor may still wait for the first entries of this configuration.
     is_new: bool,
 }
 
 impl Member {
-    /// A member of the first chain.
+    /// A member of the initial configuration.
     pub fn new(id: NodeId, structure: &Structure) -> Self {
         Member {
             id,
-            life: Some(FIRST_LIFE),
+            incarnation: Some(FIRST_INCARNATION),
             is_suspect: false,
             config: Arc::new(Config::first(structure)),
             ready_since: Some(1),
@@ -67,9 +70,9 @@ impl Member {
             persisted: 0,
             applied: 0,
             committed: 0,
-            shown: vec![Held::default(); usize::from(structure.keys)],
+            visible_values: vec![Held::default(); usize::from(structure.keys)],
             link: Some(Link::default()),
-            parked: Vec::new(),
+            parked_reads: Vec::new(),
             outbox: Outbox::default(),
         }
     }
@@ -77,7 +80,7 @@ impl Member {
     /// A replica that has restarted. It is in no chain until the manager says so.
     pub fn recover(id: NodeId, structure: &Structure, disk: &Store) -> Self {
         let mut member = Member {
-            life: None,
+            incarnation: None,
             is_suspect: disk.is_suspect,
             ready_since: None,
             log: disk.log.clone(),
@@ -85,16 +88,16 @@ impl Member {
             link: None,
             ..Member::new(id, structure)
         };
-        member.show(member.persisted);
+        member.make_visible(member.persisted);
         member
     }
 
     pub fn start(&mut self, ctx: ChainCtx<'_, '_>) {
-        self.life.get_or_insert(ctx.now.0);
+        self.incarnation.get_or_insert(ctx.now.0);
         if self.is_head() {
             self.note_promoted(ctx);
         }
-        self.beat(ctx);
+        self.send_heartbeat(ctx);
     }
 
     pub fn on_message(&mut self, from: NodeId, message: Envelope, ctx: ChainCtx<'_, '_>) {
@@ -115,7 +118,7 @@ impl Member {
             Body::Inspect if is_from_predecessor => {
                 self.send(from, Body::Inspected(self.log.clone()), ctx);
             }
-            Body::Inspected(log) if is_from_successor => self.connect(&log, ctx),
+            Body::Inspected(log) if is_from_successor => self.on_successor_log(&log, ctx),
             Body::Ack(upto) if is_from_successor => self.count_ack(upto.index, ctx),
             _ => {}
         }
@@ -123,14 +126,14 @@ impl Member {
 
     pub fn on_timer(&mut self, timer: Timer, ctx: ChainCtx<'_, '_>) {
         match timer {
-            Timer::Heartbeat => self.beat(ctx),
+            Timer::Heartbeat => self.send_heartbeat(ctx),
             Timer::Apply(upto) => self.apply(upto, ctx),
             Timer::Resend => match &mut self.link {
                 Some(link) => {
                     link.sent = link.matched;
-                    self.pass_on(true, ctx);
+                    self.forward(true, ctx);
                 }
-                None => self.inspect(ctx),
+                None => self.request_successor_log(ctx),
             },
             Timer::Silence(_) => {}
         }
@@ -138,7 +141,7 @@ impl Member {
 
     pub fn on_persisted(&mut self, entries: &[Entry], ctx: ChainCtx<'_, '_>) {
         for entry in entries {
-            // It may have been discarded in the meantime.
+            // The entry may have been discarded in the meantime.
             if disk::entry(&self.log, self.persisted + 1) == Some(*entry) {
                 self.persisted += 1;
                 ctx.note(entry.persisted(self.id));
@@ -147,13 +150,13 @@ impl Member {
         let from = self.predecessor();
         match from.map_or(0, |from| ctx.unapplied_us((from, self.id, PARTITION))) {
             0 => self.apply(self.persisted, ctx),
-            waits_us => ctx.set_timer(Timer::Apply(self.persisted), waits_us),
+            delay_us => ctx.set_timer(Timer::Apply(self.persisted), delay_us),
         }
     }
 
-    /// What it tells a client that asks who leads.
+    /// The answer to a client that asks who leads.
     pub fn head_and_tail_reply(&self, number: u32) -> Reply {
-        match self.place() {
+        match self.index() {
             Some(_) => self.config.head_and_tail_reply(number),
             None => Reply::Told {
                 number,
@@ -178,7 +181,7 @@ impl Member {
             "it passes on only what it shows"
         );
         debug_assert!(
-            self.parked.is_empty() || self.is_tail() && !self.is_ready(),
+            self.parked_reads.is_empty() || self.is_tail() && !self.is_ready(),
             "reads wait only at a tail that catches up"
         );
     }
@@ -219,20 +222,15 @@ impl Member {
         ctx: ChainCtx<'_, '_>,
     ) {
         if !self.is_head() {
-            let head = self.place().map(|_| self.config.head());
-            return turn_away(op, head.unwrap_or_default(), ctx);
+            let head = self.index().map(|_| self.config.head());
+            return reply_not_leader(op, head.unwrap_or_default(), ctx);
         }
-        let mut unshown = self.log.range(self.applied as usize..self.log.len());
-        let before: Value = match unshown.rfind(|entry| entry.key == key) {
+        let mut unapplied = self.log.range(self.applied as usize..self.log.len());
+        let before: Value = match unapplied.rfind(|entry| entry.key == key) {
             Some(entry) => entry.value,
-            None => {
-                (ctx.settings
-                    .options
-                    .or_first(key, self.shown[usize::from(key.0)]))
-                .value
-            }
+            None => self.visible_value(key, ctx).value,
         };
-        drop(unshown);
+        drop(unapplied);
         let entry = Entry {
             position: Position {
                 epoch: self.config.epoch,
@@ -247,21 +245,18 @@ impl Member {
         self.extend(vec![entry], ctx);
     }
 
-    /// If the read is not `for_the_tail`, any replica answers it with what it shows.
+    /// If the read is not `for_the_tail`, any replica answers it from its applied state.
     pub fn read(&mut self, op: OpId, keys: KeySet, for_the_tail: bool, ctx: ChainCtx<'_, '_>) {
         if for_the_tail && !self.is_tail() {
-            return turn_away(op, KnownLeader::default(), ctx);
+            return reply_not_leader(op, KnownLeader::default(), ctx);
         }
         if for_the_tail && !self.is_ready() {
-            return self.parked.push((op, keys));
+            return self.parked_reads.push((op, keys));
         }
         let node = self.id;
         let mut items = Items::new();
         for key in keys.iter() {
-            let held = ctx
-                .settings
-                .options
-                .or_first(key, self.shown[usize::from(key.0)]);
+            let held = self.visible_value(key, ctx);
             items.push((key, node, held));
             ctx.note(Kind::Served {
                 node,
@@ -278,66 +273,72 @@ impl Member {
         };
         ctx.reply(op.client, answer);
     }
+
+    fn visible_value(&self, key: KeyId, ctx: ChainCtx<'_, '_>) -> Held {
+        ctx.settings
+            .options
+            .or_first(key, self.visible_values[usize::from(key.0)])
+    }
 }
 
-/// Its place in the chain.
+/// Membership.
 impl Member {
-    fn place(&self) -> Option<usize> {
-        let place = self.config.place_of(self.id);
-        place.filter(|place| Some(self.config.members[*place].life) == self.life)
+    fn index(&self) -> Option<usize> {
+        let index = self.config.index_of(self.id);
+        index.filter(|index| Some(self.config.members[*index].incarnation) == self.incarnation)
     }
 
     fn since(&self) -> Option<u32> {
-        Some(self.config.members[self.place()?].since)
+        Some(self.config.members[self.index()?].since)
     }
 
     fn predecessor(&self) -> Option<NodeId> {
-        Some(self.config.members[self.place()?.checked_sub(1)?].node)
+        Some(self.config.members[self.index()?.checked_sub(1)?].node)
     }
 
     fn successor(&self) -> Option<NodeId> {
-        Some(self.config.members.get(self.place()? + 1)?.node)
+        Some(self.config.members.get(self.index()? + 1)?.node)
     }
 
     fn is_head(&self) -> bool {
-        self.place() == Some(0)
+        self.index() == Some(0)
     }
 
     fn is_tail(&self) -> bool {
-        self.place() == Some(self.config.members.len() - 1)
+        self.index() == Some(self.config.members.len() - 1)
     }
 
-    /// Whether it is a member that has every write that was "done".
+    /// Whether this is a member that has every acknowledged write.
     fn is_ready(&self) -> bool {
         self.ready_since.is_some() && self.ready_since == self.since()
     }
 
     fn adopt(&mut self, config: Arc<Config>, ctx: ChainCtx<'_, '_>) {
-        let led = self.is_head().then_some(self.config.epoch);
+        let led_epoch = self.is_head().then_some(self.config.epoch);
         self.config = config;
         (self.link, self.catches_up_to) = (None, None);
         ctx.cancel_timer(Timer::Resend);
-        if self.is_head() && led != Some(self.config.epoch) {
+        if self.is_head() && led_epoch != Some(self.config.epoch) {
             if !self.is_ready() {
-                // It has restarted. The clients of the entries on its disk no longer wait.
+                // This head has restarted. The clients of the entries on its disk no longer wait.
                 (self.ready_since, self.committed) = (self.since(), self.applied);
             }
             self.note_promoted(ctx);
-        } else if led.is_some() && !self.is_head() {
+        } else if led_epoch.is_some() && !self.is_head() {
             ctx.note(Kind::SteppedDown {
                 node: self.id,
                 partition: PARTITION,
                 epoch: self.config.epoch,
             });
         }
-        self.take_up_duties(ctx);
+        self.resume_role(ctx);
     }
 
-    /// The chain has changed, or this member has caught up.
-    fn take_up_duties(&mut self, ctx: ChainCtx<'_, '_>) {
-        self.inspect(ctx);
+    /// Called when the configuration has changed, or this member has caught up.
+    fn resume_role(&mut self, ctx: ChainCtx<'_, '_>) {
+        self.request_successor_log(ctx);
         self.commit(ctx);
-        for (op, keys) in std::mem::take(&mut self.parked) {
+        for (op, keys) in std::mem::take(&mut self.parked_reads) {
             self.read(op, keys, true, ctx);
         }
     }
@@ -351,10 +352,10 @@ impl Member {
         });
     }
 
-    fn beat(&mut self, ctx: ChainCtx<'_, '_>) {
-        if let (Some(manager), Some(life)) = (ctx.structure.manager(), self.life) {
+    fn send_heartbeat(&mut self, ctx: ChainCtx<'_, '_>) {
+        if let (Some(manager), Some(incarnation)) = (ctx.structure.manager(), self.incarnation) {
             let report = Report {
-                life,
+                incarnation,
                 ready_since: self.ready_since,
                 last: disk::position(&self.log, self.length()),
                 is_suspect: self.is_suspect,
@@ -369,13 +370,13 @@ impl Member {
     }
 }
 
-/// What comes from its predecessor.
+/// Receiving from the predecessor.
 impl Member {
     fn length(&self) -> u32 {
         self.log.len() as u32
     }
 
-    /// Makes its log the same as its predecessor's, unless a message before this one was lost.
+    /// Makes this log match the predecessor's, unless an earlier message was lost.
     fn append(
         &mut self,
         previous: Option<Entry>,
@@ -387,10 +388,11 @@ impl Member {
         if disk::entry(&self.log, from) != previous {
             return;
         }
-        let has = |entry: &&Entry| disk::entry(&self.log, entry.position.index) == Some(**entry);
-        let there = entries.iter().take_while(has).count();
-        let new = entries.split_off(there);
-        self.truncate(from + there as u32, ctx);
+        let is_in_log =
+            |entry: &&Entry| disk::entry(&self.log, entry.position.index) == Some(**entry);
+        let known = entries.iter().take_while(is_in_log).count();
+        let new = entries.split_off(known);
+        self.truncate(from + known as u32, ctx);
         let is_nothing_new = new.is_empty();
         if !is_nothing_new {
             self.extend(new, ctx);
@@ -424,7 +426,7 @@ impl Member {
         ctx.persist(StoreChange::Append(entries));
     }
 
-    /// Discards what it has from an earlier chain, and this one never got.
+    /// Discards entries from an earlier configuration that the current one never got.
     fn truncate(&mut self, keep: u32, ctx: ChainCtx<'_, '_>) {
         if keep >= self.length() {
             return;
@@ -441,44 +443,47 @@ impl Member {
         ctx.persist(StoreChange::Truncate(keep));
         (self.persisted, self.committed) = (self.persisted.min(keep), self.committed.min(keep));
         let applied = std::mem::take(&mut self.applied).min(keep);
-        self.shown.fill(Held::default());
-        self.show(applied);
+        self.visible_values.fill(Held::default());
+        self.make_visible(applied);
         self.link = None;
-        self.inspect(ctx);
+        self.request_successor_log(ctx);
     }
 
-    fn show(&mut self, upto: u32) {
+    fn make_visible(&mut self, upto: u32) {
         for entry in self.log.range(self.applied as usize..upto as usize) {
-            self.shown[usize::from(entry.key.0)] = entry.held();
+            self.visible_values[usize::from(entry.key.0)] = entry.held();
         }
         self.applied = upto;
     }
 
-    /// Shows entries that are on its disk, and passes them on. The tail says "done" instead.
+    /// Applies persisted entries, and forwards them. The tail acknowledges them instead.
     fn apply(&mut self, upto: u32, ctx: ChainCtx<'_, '_>) {
         let upto = upto.min(self.persisted);
         if upto > self.applied {
-            self.show(upto);
+            self.make_visible(upto);
             ctx.note(Kind::Applied {
                 node: self.id,
                 partition: PARTITION,
                 position: disk::position(&self.log, upto),
             });
-            self.pass_on(false, ctx);
+            self.forward(false, ctx);
             self.commit(ctx);
         }
-        if self.catches_up_to.is_some_and(|all| self.applied >= all) {
+        if self
+            .catches_up_to
+            .is_some_and(|target| self.applied >= target)
+        {
             (self.ready_since, self.catches_up_to) = (self.since(), None);
             let committed = self.committed;
-            self.take_up_duties(ctx);
+            self.resume_role(ctx);
             if self.committed == committed {
                 self.acknowledge(ctx);
             }
         }
     }
 
-    /// The tail says "done" for all that it shows. So a new tail does that for the writes that were on their way to the
-    /// old one.
+    /// On the tail: acknowledges all applied entries to their clients. So a new tail does that for the writes that were on their
+    /// way to the old one.
     fn commit(&mut self, ctx: ChainCtx<'_, '_>) {
         if !self.is_tail() || !self.is_ready() || self.applied <= self.committed {
             return;
@@ -507,17 +512,21 @@ impl Member {
     }
 
     fn acknowledge(&mut self, ctx: ChainCtx<'_, '_>) {
-        if let Some(predecessor) = self.predecessor().filter(|_| self.is_ready()) {
+        if let Some(predecessor) = self.predecessor()
+            && self.is_ready()
+        {
             let upto = disk::position(&self.log, self.committed);
             self.send(predecessor, Body::Ack(upto), ctx);
         }
     }
 }
 
-/// What goes to its successor.
+/// Sending to the successor.
 impl Member {
-    fn inspect(&mut self, ctx: ChainCtx<'_, '_>) {
-        if let Some(successor) = self.successor().filter(|_| self.is_ready()) {
+    fn request_successor_log(&mut self, ctx: ChainCtx<'_, '_>) {
+        if let Some(successor) = self.successor()
+            && self.is_ready()
+        {
             self.send(successor, Body::Inspect, ctx);
             // No write gets past this member until the answer is there, so it soon asks again.
             let wait_us = ctx.settings.failure_timeout_us.min(ctx.settings.resend_us);
@@ -525,28 +534,29 @@ impl Member {
         }
     }
 
-    fn connect(&mut self, theirs: &Shared<Entry>, ctx: ChainCtx<'_, '_>) {
+    fn on_successor_log(&mut self, theirs: &Shared<Entry>, ctx: ChainCtx<'_, '_>) {
         if self.link.is_some() || !self.is_ready() {
             return;
         }
-        let both = self.log.range(0..self.applied as usize).zip(theirs.iter());
-        let matched = both.take_while(|(mine, theirs)| mine == theirs).count() as u32;
+        let pairs = self.log.range(0..self.applied as usize).zip(theirs.iter());
+        let matched = pairs.take_while(|(mine, theirs)| mine == theirs).count() as u32;
         self.link = Some(Link {
             matched,
             sent: matched,
             is_new: true,
         });
-        self.pass_on(true, ctx);
+        self.forward(true, ctx);
     }
 
-    /// Sends what it shows and has not sent yet. `anew` says that no earlier message is expected to bring an answer.
-    fn pass_on(&mut self, anew: bool, ctx: ChainCtx<'_, '_>) {
+    /// Sends the applied entries that are not sent yet. `restarts_timer` is set if no earlier message is expected to bring an
+    /// answer.
+    fn forward(&mut self, restarts_timer: bool, ctx: ChainCtx<'_, '_>) {
         let (Some(successor), Some(link)) = (self.successor(), &mut self.link) else {
             return;
         };
         let from = std::mem::replace(&mut link.sent, self.applied);
-        if anew || (from <= self.committed && !link.is_new) {
-            self.expect_ack(successor, ctx);
+        if restarts_timer || (from <= self.committed && !link.is_new) {
+            self.set_resend_timer(successor, ctx);
         }
         let entries = self.log.range(from as usize..self.applied as usize);
         let append = Body::Append {
@@ -557,12 +567,12 @@ impl Member {
         self.send(successor, append, ctx);
     }
 
-    fn expect_ack(&self, successor: NodeId, ctx: ChainCtx<'_, '_>) {
-        let patience_us = ctx.patience_us((self.id, successor, PARTITION));
-        ctx.set_timer(Timer::Resend, patience_us);
+    fn set_resend_timer(&self, successor: NodeId, ctx: ChainCtx<'_, '_>) {
+        let timeout_us = ctx.patience_us((self.id, successor, PARTITION));
+        ctx.set_timer(Timer::Resend, timeout_us);
     }
 
-    /// The tail has the log up to here. This member no longer has to send that again.
+    /// Records that the tail has the log up to here, so that these entries need no retransmission.
     fn count_ack(&mut self, upto: u32, ctx: ChainCtx<'_, '_>) {
         let (Some(successor), Some(link)) = (self.successor(), &mut self.link) else {
             return;
@@ -572,7 +582,7 @@ impl Member {
         if link.matched == link.sent && upto.max(self.committed) >= link.sent {
             ctx.cancel_timer(Timer::Resend);
         } else if upto > self.committed {
-            self.expect_ack(successor, ctx);
+            self.set_resend_timer(successor, ctx);
         }
         if upto > self.committed {
             self.committed = upto;
@@ -581,7 +591,7 @@ impl Member {
     }
 }
 
-fn turn_away(op: OpId, leader: KnownLeader, ctx: ChainCtx<'_, '_>) {
+fn reply_not_leader(op: OpId, leader: KnownLeader, ctx: ChainCtx<'_, '_>) {
     let reply = Reply::NotLeader {
         op,
         partition: PARTITION,

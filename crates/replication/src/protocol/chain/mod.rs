@@ -1,17 +1,16 @@
-//! Chain replication (van Renesse and Schneider, "Chain replication for supporting high throughput and availability",
-//! 2004). A write enters at the head, and each replica passes it to the next. The tail says "done", and answers reads.
+//! Chain replication (van Renesse and Schneider, "Chain replication for supporting high throughput and availability", 2004). A
+//! write enters at the head, and each replica passes it to the next. The tail acknowledges it, and answers reads.
 //!
-//! Guarantees: each member's log begins with its successor's. So a write that is "done" is on the disk of every
-//! member, and survives as long as one of these disks keeps it. Reads at the tail are linearizable, if the manager removes only
-//! replicas that have really crashed. It can't know that: a tail that is only paused or cut off goes on answering reads,
-//! with old values.
+//! Guarantees: each member's log begins with its successor's. So an acknowledged write is on the disk of every member, and
+//! survives as long as one of these disks keeps it. Reads at the tail are linearizable, if the manager removes only replicas that
+//! have really crashed. It can't know that: a tail that is only paused or cut off goes on answering reads, with old values.
 //!
 //! After each change of the chain, a member asks its successor what it has, and sends the rest. A replica that joins
 //! takes its predecessor's log in this way, and acts as the tail only after that.
 
 use std::sync::Arc;
 
-use crate::primitives::ids::NodeId;
+use crate::primitives::ids::{NodeId, PartitionId};
 use crate::primitives::time::LocalTime;
 use crate::protocol::{Ctx, Replica, Request, TimerSeen};
 use crate::scenario::{Settings, Structure};
@@ -31,28 +30,31 @@ use manager::Manager;
 use member::Member;
 use wire::Envelope;
 
+/// The only partition.
+const PARTITION: PartitionId = PartitionId(0);
+
 /// A replica of a chain, or its failover manager.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Chain {
     id: NodeId,
-    part: Part,
+    state: NodeState,
 }
 
 #[derive(Clone, Debug, PartialEq)]
-enum Part {
+enum NodeState {
     Member(Box<Member>),
     Manager(Manager),
 }
 
-/// What they set timers for.
+/// The timers of a replica or of the manager.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[non_exhaustive]
 pub enum Timer {
-    /// A replica tells the manager that it runs.
+    /// A replica's next heartbeat to the manager is due.
     Heartbeat,
-    /// Its successor has not answered.
+    /// A replica's successor has not answered.
     Resend,
-    /// It shows its log up to this index.
+    /// A replica applies its log up to this index.
     Apply(u32),
     /// The manager has not heard from this replica for too long.
     Silence(NodeId),
@@ -68,45 +70,45 @@ impl Replica for Chain {
     const IS_BUILT_IN: bool = true;
 
     fn new(id: NodeId, structure: &Structure) -> Self {
-        let part = if structure.is_manager(id) {
-            Part::Manager(Manager::new(id, Arc::new(Config::first(structure)), true))
+        let state = if structure.is_manager(id) {
+            NodeState::Manager(Manager::new(id, Arc::new(Config::first(structure)), true))
         } else {
-            Part::Member(Box::new(Member::new(id, structure)))
+            NodeState::Member(Box::new(Member::new(id, structure)))
         };
-        Chain { id, part }
+        Chain { id, state }
     }
 
     fn recover(id: NodeId, structure: &Structure, _: &Settings, disk: &Store) -> Self {
         let first = || Arc::new(Config::first(structure));
-        let part = if structure.is_manager(id) {
-            Part::Manager(Manager::new(
+        let state = if structure.is_manager(id) {
+            NodeState::Manager(Manager::new(
                 id,
                 disk.config.clone().unwrap_or_else(first),
                 false,
             ))
         } else {
-            Part::Member(Box::new(Member::recover(id, structure, disk)))
+            NodeState::Member(Box::new(Member::recover(id, structure, disk)))
         };
-        Chain { id, part }
+        Chain { id, state }
     }
 
     fn on_start(&mut self, ctx: &mut Ctx<'_, Self>) {
-        match &mut self.part {
-            Part::Member(member) => member.start(ctx),
-            Part::Manager(manager) => manager.start(ctx),
+        match &mut self.state {
+            NodeState::Member(member) => member.start(ctx),
+            NodeState::Manager(manager) => manager.start(ctx),
         }
     }
 
     fn on_message(&mut self, from: NodeId, message: Envelope, ctx: &mut Ctx<'_, Self>) {
-        match &mut self.part {
-            Part::Member(member) => member.on_message(from, message, ctx),
-            Part::Manager(manager) => manager.on_message(from, message, ctx),
+        match &mut self.state {
+            NodeState::Member(member) => member.on_message(from, message, ctx),
+            NodeState::Manager(manager) => manager.on_message(from, message, ctx),
         }
     }
 
     fn on_request(&mut self, request: Request, ctx: &mut Ctx<'_, Self>) {
         // Clients ask only replicas.
-        let Part::Member(member) = &mut self.part else {
+        let NodeState::Member(member) = &mut self.state else {
             return;
         };
         match request {
@@ -126,16 +128,18 @@ impl Replica for Chain {
     }
 
     fn on_connection(&mut self, node: NodeId, is_open: bool, ctx: &mut Ctx<'_, Self>) {
-        if let (Part::Manager(manager), false) = (&mut self.part, is_open) {
+        if let NodeState::Manager(manager) = &mut self.state
+            && !is_open
+        {
             manager.on_silence(node, ctx);
         }
     }
 
     fn on_timer(&mut self, timer: Timer, ctx: &mut Ctx<'_, Self>) {
-        match (&mut self.part, timer) {
-            (Part::Member(member), _) => member.on_timer(timer, ctx),
-            (Part::Manager(manager), Timer::Silence(node)) => manager.on_silence(node, ctx),
-            (Part::Manager(_), _) => {}
+        match (&mut self.state, timer) {
+            (NodeState::Member(member), _) => member.on_timer(timer, ctx),
+            (NodeState::Manager(manager), Timer::Silence(node)) => manager.on_silence(node, ctx),
+            (NodeState::Manager(_), _) => {}
         }
     }
 
@@ -151,11 +155,11 @@ impl Replica for Chain {
     }
 
     fn on_persisted(&mut self, change: StoreChange, ctx: &mut Ctx<'_, Self>) {
-        match (&mut self.part, change) {
-            (Part::Member(member), StoreChange::Append(entries)) => {
+        match (&mut self.state, change) {
+            (NodeState::Member(member), StoreChange::Append(entries)) => {
                 member.on_persisted(&entries, ctx);
             }
-            (Part::Manager(manager), StoreChange::Config(config)) => {
+            (NodeState::Manager(manager), StoreChange::Config(config)) => {
                 manager.on_persisted(config, ctx);
             }
             _ => {}
@@ -163,15 +167,15 @@ impl Replica for Chain {
     }
 
     fn assert_invariants(&self) {
-        if let Part::Member(member) = &self.part {
+        if let NodeState::Member(member) = &self.state {
             member.assert_invariants();
         }
     }
 
     fn view(&self, _: &Settings) -> NodeView {
-        let (logs, held) = match &self.part {
-            Part::Member(member) => (vec![member.view()], member.shown.clone()),
-            Part::Manager(_) => (Vec::new(), Vec::new()),
+        let (logs, held) = match &self.state {
+            NodeState::Member(member) => (vec![member.view()], member.visible_values.clone()),
+            NodeState::Manager(_) => (Vec::new(), Vec::new()),
         };
         NodeView {
             id: self.id,

@@ -1,30 +1,28 @@
-//! What the members of a chain and their manager say to one another.
+//! The messages between the members of a chain and their manager.
 
 use std::sync::Arc;
 
+use super::PARTITION;
 use super::config::Config;
 use super::disk::Entry;
-use crate::primitives::ids::{PartitionId, Position};
+use crate::primitives::ids::Position;
 use crate::primitives::rng::Topic;
 use crate::primitives::shared::Shared;
 use crate::protocol::Message;
 use crate::trace::{Carries, MessageKind};
 
-/// The only partition.
-pub(super) const PARTITION: PartitionId = PartitionId(0);
-
-/// A message, with the chain as its sender knows it.
+/// A message, with the configuration as its sender knows it.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Envelope {
     pub(super) config: Arc<Config>,
-    /// Counts its sender's messages of this kind.
+    /// The sequence number, from the sender's [`Outbox`].
     pub(super) number: u32,
     pub(super) body: Body,
 }
 
 #[derive(Clone, Debug, PartialEq)]
 pub(super) enum Body {
-    /// To the successor: after `previous`, my log has exactly these entries. The tail has the first `committed` ones.
+    /// To the successor: after `previous`, the sender's log has exactly these entries. The tail has the first `committed` ones.
     Append {
         previous: Option<Entry>,
         entries: Vec<Entry>,
@@ -32,25 +30,25 @@ pub(super) enum Body {
     },
     /// To the predecessor: the tail has the log up to here.
     Ack(Position),
-    /// To the successor, after each change of the chain: what is in your log?
+    /// To the successor, after each reconfiguration: asks for its log.
     Inspect,
-    /// This. Real replicas send only what it takes to find the first difference.
+    /// The answer to `Inspect`. Real replicas send only what it takes to find the first difference.
     Inspected(Shared<Entry>),
-    /// To the manager: I run.
+    /// To the manager: the sender is alive.
     Heartbeat(Report),
-    /// From the manager: this is the chain.
+    /// From the manager: announces the envelope's configuration.
     Appoint,
 }
 
 /// What a replica tells the manager about itself.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(super) struct Report {
-    pub life: i64,
-    /// If it has caught up: since which chain it is a member.
+    pub incarnation: i64,
+    /// If the replica has caught up: the number of the configuration that it joined.
     pub ready_since: Option<u32>,
     /// The end of its log.
     pub last: Position,
-    /// Whether it began this life with a disk that may have lost entries.
+    /// Whether this incarnation began with a disk that may have lost entries.
     pub is_suspect: bool,
 }
 
@@ -74,11 +72,11 @@ impl Message for Envelope {
     }
 
     fn carries(&self) -> Carries {
-        let nothing = Carries {
+        let base = Carries {
             partition: Some(PARTITION),
             ..Carries::default()
         };
-        let upto = |upto| Carries { upto, ..nothing };
+        let upto = |upto| Carries { upto, ..base };
         match &self.body {
             Body::Append { entries, .. } => Carries {
                 from: entries.first().map(|entry| entry.position),
@@ -88,22 +86,27 @@ impl Message for Envelope {
             },
             Body::Ack(position) => upto(Some(*position)),
             Body::Inspected(log) => upto(Some(super::disk::position(log, log.len() as u32))),
-            Body::Inspect | Body::Heartbeat(_) | Body::Appoint => nothing,
+            Body::Inspect | Body::Heartbeat(_) | Body::Appoint => base,
         }
     }
 }
 
-/// How many messages of each kind a node has sent. So an extra heartbeat does not change the luck of a write.
+/// How many messages a node has sent. Kinds are counted separately, so that an extra heartbeat does not change the random draws
+/// for a write.
 #[derive(Clone, Debug, Default, PartialEq)]
-pub(super) struct Outbox([u32; 3]);
+pub(super) struct Outbox {
+    appends: u32,
+    acks: u32,
+    others: u32,
+}
 
 impl Outbox {
     pub fn wrap(&mut self, config: &Arc<Config>, body: Body) -> Envelope {
-        let sent = &mut self.0[match body {
-            Body::Append { .. } => 0,
-            Body::Ack(_) => 1,
-            _ => 2,
-        }];
+        let sent = match body {
+            Body::Append { .. } => &mut self.appends,
+            Body::Ack(_) => &mut self.acks,
+            _ => &mut self.others,
+        };
         *sent += 1;
         Envelope {
             config: Arc::clone(config),

@@ -1,55 +1,56 @@
-//! Anti-entropy: at intervals, replicas compare what they hold of the keys that both store.
+//! Anti-entropy: at intervals, replicas compare their versions of the keys that both store, and exchange the missing ones.
 
 use smallvec::SmallVec;
 
 use crate::primitives::ids::{KeyId, NodeId};
-use crate::protocol::leaderless::store::{Siblings, Waiter, has, has_all};
-use crate::protocol::leaderless::wire::Leg;
+use crate::protocol::leaderless::siblings::{Siblings, has, has_all};
+use crate::protocol::leaderless::store::Waiter;
+use crate::protocol::leaderless::wire::Body;
 use crate::protocol::leaderless::{Envelope, Leaderless, Timer};
 use crate::protocol::{Ctx, NODES_MAX};
 use crate::scenario::Structure;
 
 impl Leaderless {
-    /// Plans the first comparison, if the settings ask for anti-entropy.
+    /// Schedules the first comparison, if the settings ask for anti-entropy.
     pub(super) fn schedule_anti_entropy(&mut self, ctx: &mut Ctx<'_, Self>) {
-        if let Some(every_us) = ctx.settings.anti_entropy_us
+        if let Some(interval_us) = ctx.settings.anti_entropy_us
             && !self.is_proxy
-            && !self.compares
+            && !self.is_comparison_scheduled
         {
-            self.compares = true;
+            self.is_comparison_scheduled = true;
             // The replicas start one after the other, not all at once.
-            let turn = u64::from(self.id.0) + 1;
+            let rank = u64::from(self.id.0) + 1;
             ctx.set_timer(
                 Timer::Compare,
-                every_us * turn / u64::from(ctx.structure.nodes),
+                interval_us * rank / u64::from(ctx.structure.nodes),
             );
         }
     }
 
-    /// Sends what it holds to the next replica with which it shares keys.
-    pub(super) fn compare(&mut self, ctx: &mut Ctx<'_, Self>) {
-        let Some(every_us) = ctx.settings.anti_entropy_us else {
-            self.compares = false;
+    /// Sends this replica's versions to the next replica with which it shares keys.
+    pub(super) fn start_comparison(&mut self, ctx: &mut Ctx<'_, Self>) {
+        let Some(interval_us) = ctx.settings.anti_entropy_us else {
+            self.is_comparison_scheduled = false;
             return;
         };
-        ctx.set_timer(Timer::Compare, every_us);
-        let others = ctx.structure.replicas().filter(|node| {
-            *node != self.id && shared(self.id, *node, ctx.structure).next().is_some()
+        ctx.set_timer(Timer::Compare, interval_us);
+        let peers = ctx.structure.replicas().filter(|node| {
+            *node != self.id && shared_keys(self.id, *node, ctx.structure).next().is_some()
         });
-        let others: SmallVec<NodeId, NODES_MAX> = others.collect();
-        if others.is_empty() {
+        let peers: SmallVec<NodeId, NODES_MAX> = peers.collect();
+        if peers.is_empty() {
             return;
         }
-        let turn = usize::from(self.id.0) + self.rounds as usize;
-        let other = others[turn % others.len()];
-        let keys = shared(self.id, other, ctx.structure);
+        let rotation = usize::from(self.id.0) + self.comparisons as usize;
+        let peer = peers[rotation % peers.len()];
+        let keys = shared_keys(self.id, peer, ctx.structure);
         let mine = keys.map(|key| (key, self.versions(key, ctx))).collect();
-        ctx.send(other, Envelope(Leg::Compare(self.rounds, mine)));
-        self.rounds = self.rounds.wrapping_add(1);
+        ctx.send(peer, Envelope(Body::Compare(self.comparisons, mine)));
+        self.comparisons = self.comparisons.wrapping_add(1);
     }
 
-    /// Another replica has sent what it holds. Takes what is missing here, and sends what is missing there.
-    pub(super) fn compared(
+    /// Handles another replica's versions: stores those that are missing here, and sends back those that are missing there.
+    pub(super) fn on_compare(
         &mut self,
         from: NodeId,
         number: u32,
@@ -59,28 +60,32 @@ impl Leaderless {
         let mut missing = Vec::new();
         for (key, theirs) in theirs {
             let mine = &self.versions(key, ctx);
-            let lacks: Siblings = mine
+            let they_lack: Siblings = mine
                 .iter()
-                .filter(|one| !has(&theirs, one))
+                .filter(|held| !has(&theirs, held))
                 .copied()
                 .collect();
-            if !lacks.is_empty() {
-                missing.push((key, lacks));
+            if !they_lack.is_empty() {
+                missing.push((key, they_lack));
             }
             if !has_all(mine, &theirs) {
                 self.persist_versions(key, theirs, Waiter::Nobody, ctx);
             }
         }
         if !missing.is_empty() {
-            ctx.send(from, Envelope(Leg::Differ(number, missing)));
+            ctx.send(from, Envelope(Body::Differ(number, missing)));
         }
     }
 }
 
 /// The keys that both store.
-fn shared(one: NodeId, other: NodeId, structure: &Structure) -> impl Iterator<Item = KeyId> + '_ {
+fn shared_keys(
+    first: NodeId,
+    second: NodeId,
+    structure: &Structure,
+) -> impl Iterator<Item = KeyId> + '_ {
     let stores = move |node: NodeId, key| structure.copies_of(key).any(|copy| copy == node);
     (0..structure.keys)
         .map(KeyId)
-        .filter(move |key| stores(one, *key) && stores(other, *key))
+        .filter(move |key| stores(first, *key) && stores(second, *key))
 }

@@ -1,4 +1,7 @@
-//! The coordinator of a write.
+//! Quorum writes: the coordinator assigns a version, sends it to the key's copies, and acknowledges after W have stored it.
+//!
+//! A *copy*, or *home*, is one of the N nodes that store a key. With a sloppy quorum, a *stand-in* stores a hint for a copy that
+//! is down. A *dot* is a coordinator's id and a counter, and identifies a write under version vectors.
 
 use smallvec::SmallVec;
 
@@ -7,9 +10,10 @@ use crate::primitives::ids::{
 };
 use crate::primitives::time::LocalTime;
 use crate::protocol::defect::{self, Defect};
+use crate::protocol::leaderless::siblings::{Siblings, copied, merge_version};
 use crate::protocol::leaderless::stamp::Stamps;
-use crate::protocol::leaderless::store::{MadeOne, Siblings, Waiter, copied, take_in};
-use crate::protocol::leaderless::wire::{About, Leg, Sent};
+use crate::protocol::leaderless::store::{NewVersion, Waiter};
+use crate::protocol::leaderless::wire::{Body, Payload, Subject};
 use crate::protocol::leaderless::{Envelope, Leaderless, PARTITION, StoreChange, Timer};
 use crate::protocol::{Ctx, Reply, Terms};
 use crate::scenario::{Quorum, Settings, Structure, Versions};
@@ -19,24 +23,31 @@ use crate::view::Waiting;
 /// A defect for tests gives all writes within a tenth of a second the same timestamp.
 const TIED_WITHIN_US: i64 = 100_000;
 
-/// A write that waits for answers, or is done and only counts late ones.
+/// A write that waits for its quorum, or is acknowledged and only counts late answers.
 #[derive(Clone, Debug, PartialEq)]
-pub(super) struct WriteUnderWay {
+pub(super) struct PendingWrite {
     key: KeyId,
     write: WriteId,
     version: Version,
     /// The versions that are sent.
     versions: Siblings,
     need: Quorum,
-    /// The copies that have it, or for which another node keeps it, as bits. Each copy counts once.
+    /// The copies that have the write, or for which a stand-in has it, as a bitmask. Each copy counts once.
     acked: u16,
     is_done: bool,
-    /// For each copy, the node that was asked to store the write. Empty until the write is sent.
-    places: SmallVec<(NodeId, NodeId), 3>,
+    /// Where the write was sent, for each copy. Empty until it is sent.
+    targets: SmallVec<Target, 3>,
 }
 
-impl WriteUnderWay {
-    /// What the page shows while it waits.
+/// A copy, and the node that was asked to store the write for it: the copy itself, or a stand-in.
+#[derive(Clone, Copy, Debug, PartialEq)]
+struct Target {
+    home: NodeId,
+    node: NodeId,
+}
+
+impl PendingWrite {
+    /// The write's progress, for display.
     pub(super) fn waiting(&self, op: OpId) -> Waiting {
         Waiting {
             op,
@@ -46,34 +57,34 @@ impl WriteUnderWay {
         }
     }
 
-    /// Whether its client was told "done".
+    /// Whether the write was acknowledged to its client.
     pub(super) fn is_done(&self) -> bool {
         self.is_done
     }
 
-    /// Whether its writer has not seen some earlier writes of this coordinator, and none of those can be lost here.
-    /// Otherwise the writer's next write could replace a value that it never got.
-    fn has_all_that_its_writer_lacks(&self, lost_upto: u16) -> bool {
+    /// Whether to return siblings to the writer: it has not seen some earlier writes of this coordinator, and none of those can
+    /// have been lost here. Otherwise the writer's next write could replace a value that it never got.
+    fn should_return_siblings(&self, lost_upto: u16) -> bool {
         matches!(self.version, Version::Dotted { dot, seen }
             if !seen.covers_before(dot) && seen.0[usize::from(dot.node.0)] >= lost_upto)
     }
 
-    fn sent(&self, op: OpId) -> Sent {
-        let about = About {
+    fn payload(&self, op: OpId) -> Payload {
+        let subject = Subject {
             op,
             key: self.key,
             write: Some(self.write),
         };
-        Sent {
-            about,
+        Payload {
+            subject,
             versions: copied(&self.versions),
         }
     }
 
-    /// The copies that lack it as far as is known, and the nodes that were asked to store it.
-    fn lacking(&self) -> SmallVec<(NodeId, NodeId), 3> {
-        let lacks = |(home, _): &(NodeId, NodeId)| self.acked & home.bit() == 0;
-        self.places.iter().copied().filter(lacks).collect()
+    /// The targets that have not acknowledged the write.
+    fn unacked_targets(&self) -> SmallVec<Target, 3> {
+        let lacks = |target: &Target| self.acked & target.home.bit() == 0;
+        self.targets.iter().copied().filter(lacks).collect()
     }
 }
 
@@ -92,14 +103,20 @@ impl Leaderless {
         } = *ctx.settings;
         let need = match terms.quorum {
             Some(w) => Quorum::any(w),
-            None => Quorum::new(write_quorum, w, key, self.stands_at(op, ctx), ctx.structure),
+            None => Quorum::new(
+                write_quorum,
+                w,
+                key,
+                self.coordinating_node(op, ctx),
+                ctx.structure,
+            ),
         };
-        if !self.within_reach(key, &need, ctx) {
+        if !self.is_quorum_reachable(key, &need, ctx) {
             ctx.reply(op.client, Reply::Refused { op });
             return;
         }
         let version = match ctx.structure.versions {
-            Versions::Timestamps if defect::is(ctx.structure, Defect::StampsTied) => {
+            Versions::Timestamps if defect::is_active(ctx.structure, Defect::StampsTied) => {
                 let tenth = LocalTime(ctx.now.0 / TIED_WITHIN_US);
                 Stamps::default().next(NodeId(0), tenth)
             }
@@ -109,9 +126,9 @@ impl Leaderless {
             Versions::Timestamps => self.stamps.next(self.id, ctx.now),
             Versions::Dotted => {
                 let mut seen = terms.context();
-                if defect::is(ctx.structure, Defect::ConflictCovered) {
-                    let here = &self.disk.held[usize::from(key.0)];
-                    seen.join(&dots_of(here));
+                if defect::is_active(ctx.structure, Defect::ConflictCovered) {
+                    let stored = &self.disk.held[usize::from(key.0)];
+                    seen.join(&dots_of(stored));
                 }
                 Version::Dotted {
                     dot: self.next_dot(key, &seen),
@@ -130,7 +147,7 @@ impl Leaderless {
             value,
             write: Some(write),
         };
-        let mut under_way = WriteUnderWay {
+        let mut pending = PendingWrite {
             key,
             write,
             version,
@@ -138,89 +155,97 @@ impl Leaderless {
             need,
             acked: 0,
             is_done: false,
-            places: SmallVec::new(),
+            targets: SmallVec::new(),
         };
         if let Version::Dotted { dot, .. } = version {
-            let made = &mut self.made[usize::from(key.0)];
-            made.settle(&self.disk.held[usize::from(key.0)]);
-            take_in(&mut made.versions, held);
+            let own_versions = &mut self.own_versions[usize::from(key.0)];
+            own_versions.drop_superseded(&self.disk.held[usize::from(key.0)]);
+            merge_version(&mut own_versions.versions, held);
             debug_assert!(
-                dot.counter > made.counter || dot.counter == u16::MAX,
+                dot.counter > own_versions.counter || dot.counter == u16::MAX,
                 "no dot is used twice, until the counter is full"
             );
-            made.counter = dot.counter;
-            under_way.versions = made.versions.clone();
+            own_versions.counter = dot.counter;
+            pending.versions = own_versions.versions.clone();
         }
         debug_assert!(!self.writes.contains(op), "a request arrives at most once");
-        self.writes.insert(op, under_way);
-        ctx.set_timer(Timer::Forget(op), ctx.settings.client_timeout_us);
+        self.writes.insert(op, pending);
+        ctx.set_timer(Timer::Expire(op), ctx.settings.client_timeout_us);
         match ctx.structure.versions {
-            Versions::Timestamps => self.send_out(op, ctx),
+            Versions::Timestamps => self.send_write(op, ctx),
             // The dot is on disk before any other replica hears of it, so it is never used again.
             Versions::Dotted => {
-                let made = self.made[usize::from(key.0)].clone();
-                ctx.persist(StoreChange::Make(MadeOne { op, key, made }));
+                let own_versions = self.own_versions[usize::from(key.0)].clone();
+                ctx.persist(StoreChange::CreateVersion(NewVersion {
+                    op,
+                    key,
+                    own_versions,
+                }));
             }
         }
     }
 
     /// Sends a write to all copies, or to the nodes that stand in for them.
-    pub(super) fn send_out(&mut self, op: OpId, ctx: &mut Ctx<'_, Self>) {
-        let Some(under_way) = self.writes.get(op).filter(|write| write.places.is_empty()) else {
+    pub(super) fn send_write(&mut self, op: OpId, ctx: &mut Ctx<'_, Self>) {
+        let Some(pending) = self.writes.get(op).filter(|write| write.targets.is_empty()) else {
             return;
         };
-        let (key, sent) = (under_way.key, under_way.sent(op));
-        let mut places = SmallVec::<(NodeId, NodeId), 3>::new();
+        let (key, payload) = (pending.key, pending.payload(op));
+        let mut targets = SmallVec::<Target, 3>::new();
         let mut used = copies_of(key, ctx.structure);
         for home in ctx.structure.copies_of(key) {
-            let stand_in = if self.detector.is_doubted(home) && ctx.settings.sloppy {
+            let stand_in = if self.detector.is_down(home) && ctx.settings.sloppy {
                 self.stand_in(key, used, ctx.structure)
             } else {
                 None
             };
-            let at = stand_in.unwrap_or(home);
-            used |= at.bit();
-            places.push((home, at));
+            let node = stand_in.unwrap_or(home);
+            used |= node.bit();
+            targets.push(Target { home, node });
         }
-        let asked = || places.iter().fold(0, |bits, (_, at)| bits | at.bit());
+        let asked = || {
+            targets
+                .iter()
+                .fold(0, |bits, target| bits | target.node.bit())
+        };
         debug_assert!(
-            asked().count_ones() as usize == places.len(),
+            asked().count_ones() as usize == targets.len(),
             "a write quorum counts distinct nodes"
         );
-        if let Some(under_way) = self.writes.get_mut(op) {
-            under_way.places = places.clone();
+        if let Some(pending) = self.writes.get_mut(op) {
+            pending.targets = targets.clone();
         }
         if ctx.settings.sloppy {
             ctx.set_timer(Timer::Replace(op), ctx.settings.doubt_after_us);
         }
-        for &(home, at) in &places {
-            if at != home {
-                self.ask_to_keep(sent.clone(), home, at, ctx);
-            } else if self.keeps_hints(ctx) && self.detector.is_doubted(home) {
-                self.keep_hint(sent.clone(), home, None, ctx);
+        for &Target { home, node } in &targets {
+            if node != home {
+                self.send_hint(payload.clone(), home, node, ctx);
+            } else if self.keeps_hints(ctx) && self.detector.is_down(home) {
+                self.keep_hint(payload.clone(), home, None, ctx);
             } else if home == self.id {
-                let waiter = Waiter::Writer(home, op, sent.about.write.unwrap_or(WriteId(0)));
-                self.persist_versions(key, sent.versions.clone(), waiter, ctx);
+                let waiter = Waiter::Writer(home, op, payload.subject.write.unwrap_or(WriteId(0)));
+                self.persist_versions(key, payload.versions.clone(), waiter, ctx);
             } else {
-                ctx.send(home, Envelope(Leg::Store(sent.clone())));
+                ctx.send(home, Envelope(Body::Store(payload.clone())));
             }
         }
     }
 
-    /// A copy has the write, or another node keeps it for that copy.
+    /// Counts the acknowledgement of a copy, or of its stand-in.
     pub(super) fn count_ack(&mut self, home: NodeId, op: OpId, ctx: &mut Ctx<'_, Self>) {
-        let Some(under_way) = self.writes.get_mut(op) else {
+        let Some(pending) = self.writes.get_mut(op) else {
             return;
         };
-        if under_way.places.iter().all(|(copy, _)| *copy != home) {
+        if pending.targets.iter().all(|target| target.home != home) {
             return;
         }
-        under_way.acked |= home.bit();
-        let (write, version) = (under_way.write, under_way.version);
-        let mut places = under_way.places.iter();
-        let has_all = places.all(|(home, _)| under_way.acked & home.bit() != 0);
-        if !under_way.is_done && under_way.need.is_met(under_way.acked) {
-            under_way.is_done = true;
+        pending.acked |= home.bit();
+        let (write, version) = (pending.write, pending.version);
+        let mut targets = pending.targets.iter();
+        let is_on_all = targets.all(|target| pending.acked & target.home.bit() != 0);
+        if !pending.is_done && pending.need.is_met(pending.acked) {
+            pending.is_done = true;
             let node = self.id;
             let partition = PARTITION;
             ctx.note(Kind::Acknowledged {
@@ -232,81 +257,82 @@ impl Leaderless {
                 epoch: 0,
             });
             ctx.reply(op.client, Reply::Done { op, version });
-            let lost_upto = self.made[usize::from(under_way.key.0)].lost_upto;
-            if ctx.settings.options.return_siblings
-                && under_way.has_all_that_its_writer_lacks(lost_upto)
-            {
-                let values = under_way.versions.to_vec();
+            let lost_upto = self.own_versions[usize::from(pending.key.0)].lost_upto;
+            if ctx.settings.options.return_siblings && pending.should_return_siblings(lost_upto) {
+                let values = pending.versions.to_vec();
                 self.details.push(DetailKind::Returned { node, op, values });
             }
         }
-        if has_all {
+        if is_on_all {
             self.writes.remove(op);
-            ctx.cancel_timer(Timer::Forget(op));
+            ctx.cancel_timer(Timer::Expire(op));
             ctx.cancel_timer(Timer::Replace(op));
         }
     }
 
-    /// The client no longer waits. Nodes that have not answered may be down. With a strict quorum, this node keeps
-    /// hints for them.
-    pub(super) fn forget_write(&mut self, op: OpId, ctx: &mut Ctx<'_, Self>) {
-        let Some(under_way) = self.writes.remove(op) else {
+    /// Drops a write after the client's timeout, and suspects the nodes that have not answered. With a strict quorum, this node
+    /// keeps hints for them.
+    pub(super) fn expire_write(&mut self, op: OpId, ctx: &mut Ctx<'_, Self>) {
+        let Some(pending) = self.writes.remove(op) else {
             return;
         };
-        for (home, at) in under_way.lacking() {
-            self.suspect(at, ctx);
+        for Target { home, node } in pending.unacked_targets() {
+            self.suspect(node, ctx);
             if self.keeps_hints(ctx) && home != self.id && !self.disk.hints.contains(home, op) {
-                self.keep_hint(under_way.sent(op), home, None, ctx);
+                self.keep_hint(pending.payload(op), home, None, ctx);
             }
         }
         ctx.cancel_timer(Timer::Replace(op));
     }
 
     /// Sloppy quorum: asks other nodes to stand in for those that have not answered.
-    pub(super) fn replace_in_write(&mut self, op: OpId, ctx: &mut Ctx<'_, Self>) {
-        let Some(under_way) = self.writes.get(op) else {
+    pub(super) fn write_to_stand_ins(&mut self, op: OpId, ctx: &mut Ctx<'_, Self>) {
+        let Some(pending) = self.writes.get(op) else {
             return;
         };
         if !ctx.settings.sloppy {
             return;
         }
-        let (key, sent, lacking) = (under_way.key, under_way.sent(op), under_way.lacking());
-        let asked = under_way
-            .places
+        let (key, payload, unacked) = (pending.key, pending.payload(op), pending.unacked_targets());
+        let asked = pending
+            .targets
             .iter()
-            .fold(0, |used, (_, at)| used | at.bit());
+            .fold(0, |used, target| used | target.node.bit());
         let mut used = copies_of(key, ctx.structure) | asked;
-        lacking.iter().for_each(|(_, at)| self.mark_down(*at, ctx));
+        unacked
+            .iter()
+            .for_each(|target| self.mark_down(target.node, ctx));
         let mut is_sent = false;
-        for (home, _) in lacking {
-            let Some(at) = self.stand_in(key, used, ctx.structure) else {
+        for Target { home, .. } in unacked {
+            let Some(node) = self.stand_in(key, used, ctx.structure) else {
                 break;
             };
-            used |= at.bit();
+            used |= node.bit();
             is_sent = true;
-            let places = self
-                .writes
-                .get_mut(op)
-                .map(|under_way| &mut under_way.places);
-            if let Some(place) = places.into_iter().flatten().find(|(copy, _)| *copy == home) {
-                place.1 = at;
+            let targets = self.writes.get_mut(op).map(|pending| &mut pending.targets);
+            if let Some(target) = targets
+                .into_iter()
+                .flatten()
+                .find(|target| target.home == home)
+            {
+                target.node = node;
             }
-            self.ask_to_keep(sent.clone(), home, at, ctx);
+            self.send_hint(payload.clone(), home, node, ctx);
         }
         if is_sent {
             ctx.set_timer(Timer::Replace(op), ctx.settings.doubt_after_us);
         }
     }
 
-    fn ask_to_keep(&mut self, sent: Sent, home: NodeId, at: NodeId, ctx: &mut Ctx<'_, Self>) {
-        if at == self.id {
-            self.keep_hint(sent, home, Some(at), ctx);
+    fn send_hint(&mut self, payload: Payload, home: NodeId, node: NodeId, ctx: &mut Ctx<'_, Self>) {
+        if node == self.id {
+            self.keep_hint(payload, home, Some(node), ctx);
         } else {
-            ctx.send(at, Envelope(Leg::Hint(sent, home)));
+            ctx.send(node, Envelope(Body::Hint(payload, home)));
         }
     }
 
-    /// Whether it keeps hints for copies that are down without counting them. Only with a strict quorum.
+    /// Whether this coordinator keeps hints for copies that are down, without counting them. Only with a strict quorum.
     fn keeps_hints(&self, ctx: &Ctx<'_, Self>) -> bool {
         !self.is_proxy && !ctx.settings.sloppy
     }
@@ -315,7 +341,7 @@ impl Leaderless {
 /// Which nodes can be reached.
 impl Leaderless {
     /// A node in the region from which an operation is coordinated.
-    pub(super) fn stands_at(&self, op: OpId, ctx: &Ctx<'_, Self>) -> NodeId {
+    pub(super) fn coordinating_node(&self, op: OpId, ctx: &Ctx<'_, Self>) -> NodeId {
         let structure = ctx.structure;
         if ctx.settings.options.clients_coordinate {
             structure.leader_of(structure.region_of(Place::Client(op.client)))
@@ -325,13 +351,18 @@ impl Leaderless {
     }
 
     /// Whether enough copies are not considered down. With a sloppy quorum, other nodes count too.
-    pub(super) fn within_reach(&self, key: KeyId, need: &Quorum, ctx: &Ctx<'_, Self>) -> bool {
+    pub(super) fn is_quorum_reachable(
+        &self,
+        key: KeyId,
+        need: &Quorum,
+        ctx: &Ctx<'_, Self>,
+    ) -> bool {
         let nodes = if ctx.settings.sloppy {
             (1 << ctx.structure.nodes) - 1
         } else {
             copies_of(key, ctx.structure)
         };
-        need.is_met(self.detector.without_doubted(nodes))
+        need.is_met(self.detector.without_down(nodes))
     }
 
     /// The next node on the ring, from the key's first copy on, that is not used yet and not considered
@@ -339,17 +370,17 @@ impl Leaderless {
     pub(super) fn stand_in(&self, key: KeyId, used: u16, structure: &Structure) -> Option<NodeId> {
         let first = structure.copies_of(key).next()?.0;
         let ring = (0..structure.nodes).map(|i| NodeId((first + i) % structure.nodes));
-        let mut free =
-            ring.filter(|node| used & node.bit() == 0 && !self.detector.is_doubted(*node));
-        free.next()
+        let mut candidates =
+            ring.filter(|node| used & node.bit() == 0 && !self.detector.is_down(*node));
+        candidates.next()
     }
 }
 
-/// A key's copies, as bits.
+/// A key's copies, as a bitmask.
 pub(super) fn copies_of(key: KeyId, structure: &Structure) -> u16 {
-    // They follow each other on the ring, so those past its end come round to its start.
-    let in_a_row = ((1_u32 << structure.copies) - 1) << (key.0 % structure.nodes);
-    ((in_a_row | in_a_row >> structure.nodes) & ((1 << structure.nodes) - 1)) as u16
+    // The copies are consecutive on the ring, and wrap around at its end.
+    let consecutive = ((1_u32 << structure.copies) - 1) << (key.0 % structure.nodes);
+    ((consecutive | consecutive >> structure.nodes) & ((1 << structure.nodes) - 1)) as u16
 }
 
 /// The dots of these versions.

@@ -1,51 +1,50 @@
-//! Which replicas a coordinator considers down.
+//! The failure detector: which replicas a coordinator considers down.
 //!
-//! If a replica does not answer an operation, it is pinged. If there is no pong for `doubt_after_us`,
-//! the replica is considered down, and is pinged until it says something. With a sloppy quorum, silence
-//! alone is enough, because another node can stand in at once. A slow replica looks as if it were down,
-//! as in real systems.
+//! If a replica does not answer an operation, it is pinged. If there is no pong for `doubt_after_us`, the replica is considered
+//! down, and is pinged until a message from it arrives. With a sloppy quorum, silence alone is enough, because another node can
+//! stand in at once. A slow replica looks as if it were down, as in real systems.
 //!
 //! A client that coordinates keeps no such record. It tries every copy again with each operation.
 
 use crate::primitives::ids::NodeId;
 use crate::protocol::Ctx;
-use crate::protocol::leaderless::wire::Leg;
+use crate::protocol::leaderless::wire::Body;
 use crate::protocol::leaderless::{Envelope, Leaderless, Timer};
 use crate::scenario::Settings;
 use crate::trace::Kind;
 
-/// What is known of the others, as bits.
+/// What is known of the others, as a bitmask.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub(super) struct FailureDetector {
     /// Pinged, and not heard from since.
     suspected: u16,
     /// Considered down.
-    doubted: u16,
+    down: u16,
     pings: u32,
 }
 
 impl FailureDetector {
     /// Whether a replica is considered down.
-    pub(super) fn is_doubted(&self, node: NodeId) -> bool {
-        self.doubted & node.bit() != 0
+    pub(super) fn is_down(&self, node: NodeId) -> bool {
+        self.down & node.bit() != 0
     }
 
-    /// Those of these replicas that are not considered down, as bits.
-    pub(super) fn without_doubted(&self, nodes: u16) -> u16 {
-        nodes & !self.doubted
+    /// The subset of `nodes` that is not considered down, as a bitmask.
+    pub(super) fn without_down(&self, nodes: u16) -> u16 {
+        nodes & !self.down
     }
 }
 
 impl Leaderless {
-    /// Whether it keeps track of a node's health.
+    /// Whether this replica tracks the health of `node`.
     pub(super) fn watches(&self, node: NodeId, ctx: &Ctx<'_, Self>) -> bool {
         node != self.id && !(self.is_proxy && ctx.settings.options.clients_coordinate)
     }
 
-    /// A replica has left an operation unanswered.
+    /// Pings a replica that has left an operation unanswered.
     pub(super) fn suspect(&mut self, node: NodeId, ctx: &mut Ctx<'_, Self>) {
         if self.watches(node, ctx)
-            && (self.detector.suspected | self.detector.doubted) & node.bit() == 0
+            && (self.detector.suspected | self.detector.down) & node.bit() == 0
         {
             self.detector.suspected |= node.bit();
             self.ping(node, ctx);
@@ -54,47 +53,47 @@ impl Leaderless {
 
     /// Considers a replica down.
     pub(super) fn mark_down(&mut self, node: NodeId, ctx: &mut Ctx<'_, Self>) {
-        if self.watches(node, ctx) && !self.detector.is_doubted(node) {
+        if self.watches(node, ctx) && !self.detector.is_down(node) {
             self.detector.suspected &= !node.bit();
-            self.detector.doubted |= node.bit();
-            self.note_doubt(node, true, ctx);
+            self.detector.down |= node.bit();
+            self.note_status(node, true, ctx);
             self.ping(node, ctx);
         }
     }
 
-    /// A replica says something.
-    pub(super) fn hear_from(&mut self, node: NodeId, ctx: &mut Ctx<'_, Self>) {
+    /// Considers a replica up, because a message from it has arrived.
+    pub(super) fn mark_up(&mut self, node: NodeId, ctx: &mut Ctx<'_, Self>) {
         self.detector.suspected &= !node.bit();
-        if self.detector.is_doubted(node) {
-            self.detector.doubted &= !node.bit();
-            self.note_doubt(node, false, ctx);
+        if self.detector.is_down(node) {
+            self.detector.down &= !node.bit();
+            self.note_status(node, false, ctx);
         }
     }
 
-    /// The time for an answer to a ping is over. Sends the next ping, if there is still a reason for one.
-    pub(super) fn ping_again(&mut self, node: NodeId, ctx: &mut Ctx<'_, Self>) {
+    /// Called when a ping has timed out. Sends the next one, if the replica is down or has hints waiting.
+    pub(super) fn on_ping_timeout(&mut self, node: NodeId, ctx: &mut Ctx<'_, Self>) {
         self.expire_hints(node, ctx);
         if self.detector.suspected & node.bit() != 0 {
             self.detector.suspected &= !node.bit();
-            self.detector.doubted |= node.bit();
-            self.note_doubt(node, true, ctx);
+            self.detector.down |= node.bit();
+            self.note_status(node, true, ctx);
         }
-        if self.detector.is_doubted(node) || self.has_hints_for(node) {
+        if self.detector.is_down(node) || self.has_hints_for(node) {
             self.ping(node, ctx);
         }
     }
 
     pub(super) fn ping(&mut self, node: NodeId, ctx: &mut Ctx<'_, Self>) {
-        ctx.send(node, Envelope(Leg::Ping(self.detector.pings)));
+        ctx.send(node, Envelope(Body::Ping(self.detector.pings)));
         self.detector.pings += 1;
         ctx.set_timer(Timer::Ping(node), ping_after_us(ctx.settings));
     }
 
-    fn note_doubt(&self, of: NodeId, gone: bool, ctx: &mut Ctx<'_, Self>) {
+    fn note_status(&self, replica: NodeId, is_down: bool, ctx: &mut Ctx<'_, Self>) {
         ctx.note(Kind::Doubted {
             node: self.id,
-            of,
-            gone,
+            of: replica,
+            gone: is_down,
         });
     }
 }

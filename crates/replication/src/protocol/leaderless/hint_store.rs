@@ -1,4 +1,4 @@
-//! The hints on a disk.
+//! The hints on a disk: writes that a node keeps for another replica, their *home*, until it can hand them off.
 //!
 //! While a replica is down, another one collects thousands of hints. So nothing that happens for each write, read or
 //! ping looks at all of them.
@@ -11,21 +11,21 @@ use crate::primitives::ids::{
 };
 use crate::primitives::ordered::Ordered;
 use crate::primitives::time::LocalTime;
-use crate::protocol::leaderless::store::{Siblings, take_in};
+use crate::protocol::leaderless::siblings::{Siblings, merge_version};
 
-/// Hints, by the replica that they are for and the operation that made them.
+/// Hints, by their home and the operation that made them.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(super) struct Hints {
     /// A client's hints mostly come and go in the order of its operations, so each client has a queue. None is empty.
     queues: Ordered<(NodeId, ClientId), VecDeque<Hint>>,
-    /// The oldest comes first.
+    /// An index of all hints as `(since, home, op)`, oldest first.
     by_age: VecDeque<(LocalTime, NodeId, OpId)>,
     /// How many hints hold a deletion.
     deletions: usize,
-    merged: Merged,
+    cache: MergeCache,
 }
 
-/// What is kept for a replica that is down.
+/// A write that is kept for a replica that is down.
 #[derive(Clone, Debug, PartialEq)]
 pub(super) struct Hint {
     pub home: NodeId,
@@ -33,66 +33,66 @@ pub(super) struct Hint {
     pub key: KeyId,
     pub write: WriteId,
     pub versions: Siblings,
-    /// When it was kept, by the keeper's own clock.
+    /// When the hint was stored, by this node's clock.
     pub since: LocalTime,
 }
 
-/// What [`Hints::versions_of`] has found for some keys. This is derived data, not part of a replica's state.
+/// Caches the results of [`Hints::versions_of`]. This is not part of a replica's state, so `PartialEq` and `Debug` ignore it.
 #[derive(Clone, Default)]
-struct Merged(Ordered<KeyId, Siblings>);
+struct MergeCache(Ordered<KeyId, Siblings>);
 
-impl PartialEq for Merged {
+impl PartialEq for MergeCache {
     fn eq(&self, _: &Self) -> bool {
         true
     }
 }
 
-impl fmt::Debug for Merged {
+impl fmt::Debug for MergeCache {
     fn fmt(&self, _: &mut fmt::Formatter<'_>) -> fmt::Result {
         Ok(())
     }
 }
 
 impl Hints {
-    /// Keeps a hint, in the place of one for the same replica and operation.
+    /// Stores a hint, replacing any for the same home and operation.
     pub fn insert(&mut self, hint: Hint) {
         let (home, op) = (hint.home, hint.op);
         self.remove(home, op);
-        if let Some(merged) = self.merged.0.get_mut(hint.key)
+        if let Some(merged) = self.cache.0.get_mut(hint.key)
             && !hint.merge_into(merged)
         {
-            self.merged.0.remove(hint.key);
+            self.cache.0.remove(hint.key);
         }
         self.deletions += usize::from(hint.has_deletion());
-        let place = self.place_by_age(&hint);
-        self.by_age.insert(place, (hint.since, home, op));
+        let index = self.index_by_age(&hint);
+        self.by_age.insert(index, (hint.since, home, op));
         let queue = self.queues.or_insert((home, op.client), VecDeque::new());
-        queue.insert(place_in(queue, op), hint);
+        queue.insert(insertion_index(queue, op), hint);
     }
 
-    /// Takes a hint out.
     pub fn remove(&mut self, home: NodeId, op: OpId) -> Option<Hint> {
-        let place = self.place(home, op)?;
+        let index = self.index_of(home, op)?;
         let queue = self.queues.get_mut((home, op.client))?;
-        let hint = queue.remove(place)?;
+        let hint = queue.remove(index)?;
         if queue.is_empty() {
             self.queues.remove((home, op.client));
         }
-        self.by_age.remove(self.place_by_age(&hint));
+        self.by_age.remove(self.index_by_age(&hint));
         self.deletions -= usize::from(hint.has_deletion());
-        let is_in = |merged: &Siblings| hint.versions.iter().any(|one| merged.contains(one));
-        if self.merged.0.get(hint.key).is_some_and(is_in) {
-            self.merged.0.remove(hint.key);
+        let is_in_cache =
+            |merged: &Siblings| hint.versions.iter().any(|version| merged.contains(version));
+        if self.cache.0.get(hint.key).is_some_and(is_in_cache) {
+            self.cache.0.remove(hint.key);
         }
         Some(hint)
     }
 
     pub fn contains(&self, home: NodeId, op: OpId) -> bool {
-        self.place(home, op).is_some()
+        self.index_of(home, op).is_some()
     }
 
-    pub fn has_some_for(&self, home: NodeId) -> bool {
-        self.queues.iter().any(|((of, _), _)| of == home)
+    pub fn has_any_for(&self, home: NodeId) -> bool {
+        self.queues.iter().any(|((node, _), _)| node == home)
     }
 
     pub fn len(&self) -> usize {
@@ -110,43 +110,43 @@ impl Hints {
     }
 
     /// The hints for a replica, in the order of their operations.
-    pub fn of(&self, home: NodeId) -> impl Iterator<Item = &Hint> {
-        let queues = self.queues.iter().filter(move |((of, _), _)| *of == home);
+    pub fn for_home(&self, home: NodeId) -> impl Iterator<Item = &Hint> {
+        let queues = self.queues.iter().filter(move |((to, _), _)| *to == home);
         queues.flat_map(|(_, queue)| queue)
     }
 
-    /// The operations whose hints for a replica were kept at this time or before it, in order.
-    pub fn kept_until(&self, home: NodeId, last: LocalTime) -> Vec<OpId> {
+    /// The operations whose hints for `home` were stored at or before `last`, in order.
+    pub fn stored_until(&self, home: NodeId, last: LocalTime) -> Vec<OpId> {
         let old = self.by_age.iter().take_while(|(since, ..)| *since <= last);
         let mut ops = Vec::new();
-        for (_, _, op) in old.filter(|(_, of, _)| *of == home) {
+        for (_, _, op) in old.filter(|(_, node, _)| *node == home) {
             ops.insert(ops.partition_point(|other| other < op), *op);
         }
         ops
     }
 
-    /// What a disk would hold of a key if it took in all hints, in order.
+    /// The siblings that result from merging all hints for a key, in order.
     pub fn versions_of(&mut self, key: KeyId) -> Siblings {
-        if let Some(merged) = self.merged.0.get(key) {
+        if let Some(merged) = self.cache.0.get(key) {
             return merged.clone();
         }
-        let (mut merged, mut is_in_any_order) = (Siblings::new(), true);
+        let (mut merged, mut is_order_independent) = (Siblings::new(), true);
         for hint in self.iter().filter(|hint| hint.key == key) {
-            is_in_any_order &= hint.merge_into(&mut merged);
+            is_order_independent &= hint.merge_into(&mut merged);
         }
-        if is_in_any_order {
-            self.merged.0.insert(key, merged.clone());
+        if is_order_independent {
+            self.cache.0.insert(key, merged.clone());
         }
         merged
     }
 
-    fn place(&self, home: NodeId, op: OpId) -> Option<usize> {
+    fn index_of(&self, home: NodeId, op: OpId) -> Option<usize> {
         let queue = self.queues.get((home, op.client))?;
-        let place = place_in(queue, op);
-        (queue.get(place)?.op == op).then_some(place)
+        let index = insertion_index(queue, op);
+        (queue.get(index)?.op == op).then_some(index)
     }
 
-    fn place_by_age(&self, hint: &Hint) -> usize {
+    fn index_by_age(&self, hint: &Hint) -> usize {
         let entry = (hint.since, hint.home, hint.op);
         self.by_age.partition_point(|other| *other < entry)
     }
@@ -154,23 +154,27 @@ impl Hints {
 
 impl Hint {
     fn has_deletion(&self) -> bool {
-        self.versions.iter().any(|one| one.value == Value::Absent)
+        self.versions
+            .iter()
+            .any(|version| version.value == Value::Absent)
     }
 
-    /// Returns `false` if the result may depend on the order in which hints are merged.
+    /// Merges this hint's versions into `merged`. Returns `false` if the result may depend on the order in which hints are
+    /// merged.
     fn merge_into(&self, merged: &mut Siblings) -> bool {
-        let mut is_in_any_order = true;
-        for came in &self.versions {
-            let is_odd = |held| covers_oddly(came, held) || covers_oddly(held, came);
-            is_in_any_order &= !merged.iter().any(is_odd);
-            take_in(merged, *came);
+        let mut is_order_independent = true;
+        for incoming in &self.versions {
+            let is_anomalous =
+                |held| covers_anomalously(incoming, held) || covers_anomalously(held, incoming);
+            is_order_independent &= !merged.iter().any(is_anomalous);
+            merge_version(merged, *incoming);
         }
-        is_in_any_order
+        is_order_independent
     }
 }
 
 /// Where the hint of an operation is, or would be. That is mostly at one of the ends.
-fn place_in(queue: &VecDeque<Hint>, op: OpId) -> usize {
+fn insertion_index(queue: &VecDeque<Hint>, op: OpId) -> usize {
     match (queue.front(), queue.back()) {
         (Some(first), _) if op <= first.op => 0,
         (_, Some(last)) if op > last.op => queue.len(),
@@ -179,16 +183,16 @@ fn place_in(queue: &VecDeque<Hint>, op: OpId) -> usize {
 }
 
 /// Whether one version covers another that covers it too, or that has seen more. A lost disk can lead to that.
-fn covers_oddly(one: &Held, other: &Held) -> bool {
-    let has_seen_less = match (&one.version, &other.version) {
+fn covers_anomalously(covering: &Held, covered: &Held) -> bool {
+    let has_seen_less = match (&covering.version, &covered.version) {
         (Some(Version::Dotted { seen, .. }), Some(Version::Dotted { seen: theirs, .. })) => {
             !seen.covers_all(theirs)
         }
         _ => false,
     };
-    one != other
-        && covers(one.version, other.version)
-        && (has_seen_less || covers(other.version, one.version))
+    covering != covered
+        && covers(covering.version, covered.version)
+        && (has_seen_less || covers(covered.version, covering.version))
 }
 
 #[cfg(test)]
@@ -251,10 +255,10 @@ mod tests {
                 assert!(hints.iter().eq(all()));
                 let old = all().filter(|hint| hint.home == home && hint.since <= since);
                 let old = Vec::from_iter(old.map(|hint| hint.op));
-                assert_eq!(hints.kept_until(home, since), old);
+                assert_eq!(hints.stored_until(home, since), old);
                 let mut merged = Siblings::new();
                 for hint in all().filter(|hint| hint.key == key) {
-                    take_in(&mut merged, hint.versions[0]);
+                    merge_version(&mut merged, hint.versions[0]);
                 }
                 assert_eq!(hints.versions_of(key), merged, "seed {seed}");
             }

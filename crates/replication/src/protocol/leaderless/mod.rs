@@ -1,5 +1,5 @@
-//! No leader: a coordinator sends every write to all copies, and says "done" after W of them have it. A read asks the
-//! copies, and returns the newest of R responses.
+//! Leaderless (Dynamo-style) replication: a coordinator sends every write to all N copies of its key, and acknowledges it after W
+//! of them have it. A read asks the copies, and returns the newest of R responses.
 //!
 //! With W + R > N, a read finds every write that was acknowledged before the read began. With one writer this is a
 //! regular register, not a linearizable one: while a write is on its way, one read may show it and a later one may
@@ -33,6 +33,7 @@ mod failure_detector;
 mod hint_store;
 mod hints;
 mod reads;
+mod siblings;
 mod stamp;
 mod state_reduction;
 mod store;
@@ -41,14 +42,15 @@ mod tests;
 mod tombstones;
 mod wire;
 
-use coordinator::WriteUnderWay;
+use coordinator::PendingWrite;
 use failure_detector::FailureDetector;
-use reads::ReadUnderWay;
+use reads::PendingRead;
+use siblings::{Siblings, are_siblings, has_all, merge_version};
 use stamp::Stamps;
-use store::{IncomingVersions, Made, Siblings, Waiter, take_from, take_in};
+use store::{IncomingVersions, OwnVersions, Waiter, merge_from};
 pub use store::{Store, StoreChange};
 pub use wire::Envelope;
-use wire::{About, Leg, Sent};
+use wire::{Body, Payload, Subject};
 
 /// A replica of a leaderless system, or its proxy.
 #[derive(Clone, Debug, PartialEq)]
@@ -56,18 +58,18 @@ pub struct Leaderless {
     id: NodeId,
     is_proxy: bool,
     disk_at_start: DiskAtStart,
-    /// What is on its disk.
+    /// A copy of the disk.
     disk: Store,
-    /// Dotted versions: those that it has made, including those that are not on its disk yet.
-    made: Vec<Made>,
-    /// The operations that it coordinates.
-    writes: Ordered<OpId, WriteUnderWay>,
-    reads: Ordered<OpId, ReadUnderWay>,
+    /// Dotted versions: what this coordinator has created, by key, including what is not on disk yet.
+    own_versions: Vec<OwnVersions>,
+    /// The operations that this node coordinates.
+    writes: Ordered<OpId, PendingWrite>,
+    reads: Ordered<OpId, PendingRead>,
     stamps: Stamps,
     detector: FailureDetector,
-    /// Anti-entropy: how often it has asked another replica, and whether it is going to do so again.
-    rounds: u32,
-    compares: bool,
+    /// Anti-entropy: how many comparisons were started, and whether the next one is scheduled.
+    comparisons: u32,
+    is_comparison_scheduled: bool,
     details: Vec<DetailKind>,
 }
 
@@ -76,17 +78,17 @@ pub struct Leaderless {
 enum DiskAtStart {
     /// The empty disk of a new system.
     New,
-    /// Its own disk, as it left it.
+    /// The replica's own disk, as it left it.
     Intact,
     /// An empty disk after a loss, or a restored copy. The replica may have used dots that this disk does not know.
     LostOrRestored,
 }
 
-/// What it sets timers for.
+/// The timers of a [`Leaderless`] replica.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Timer {
-    /// The client no longer waits.
-    Forget(OpId),
+    /// The client's timeout is over.
+    Expire(OpId),
     /// Sloppy quorum: other nodes replace those that have not answered by now.
     Replace(OpId),
     /// A replica that is down may be back.
@@ -96,7 +98,7 @@ pub enum Timer {
     /// A tombstone may have expired.
     Tombstones,
     /// A read that asked only some copies may ask one more.
-    AskOneMore(OpId),
+    SpeculativeRetry(OpId),
 }
 
 impl Replica for Leaderless {
@@ -113,14 +115,14 @@ impl Replica for Leaderless {
             id,
             is_proxy: structure.proxy() == Some(id),
             disk_at_start: DiskAtStart::New,
-            made: disk.made.clone(),
+            own_versions: disk.own_versions.clone(),
             disk,
             writes: Ordered::default(),
             reads: Ordered::default(),
             stamps: Stamps::default(),
             detector: FailureDetector::default(),
-            rounds: 0,
-            compares: false,
+            comparisons: 0,
+            is_comparison_scheduled: false,
             details: Vec::new(),
         }
     }
@@ -131,26 +133,26 @@ impl Replica for Leaderless {
             is_proxy: _,
             disk_at_start,
             disk,
-            made,
+            own_versions,
             writes,
             reads,
             stamps,
             detector,
-            rounds,
-            compares,
+            comparisons,
+            is_comparison_scheduled,
             details,
         } = self;
         details.clear();
         *disk_at_start = DiskAtStart::New;
         disk.renew(structure);
-        for made in made {
-            made.clear();
+        for own_versions in own_versions {
+            own_versions.clear();
         }
         writes.clear();
         reads.clear();
         *stamps = Stamps::default();
         *detector = FailureDetector::default();
-        (*rounds, *compares) = (0, false);
+        (*comparisons, *is_comparison_scheduled) = (0, false);
     }
 
     fn recover(id: NodeId, structure: &Structure, _: &Settings, disk: &Store) -> Self {
@@ -161,7 +163,7 @@ impl Replica for Leaderless {
         };
         Leaderless {
             disk_at_start,
-            made: disk.made.clone(),
+            own_versions: disk.own_versions.clone(),
             disk: disk.clone(),
             ..Leaderless::new(id, structure)
         }
@@ -194,49 +196,49 @@ impl Replica for Leaderless {
         }
     }
 
-    // Inlined, it would take each message apart into the fields of all kinds.
+    // If this were inlined, each message would be taken apart into the fields of all variants.
     #[inline(never)]
     fn on_message(&mut self, from: NodeId, Envelope(message): Envelope, ctx: &mut Ctx<'_, Self>) {
-        self.hear_from(from, ctx);
+        self.mark_up(from, ctx);
         match message {
-            Leg::Store(Sent { about, versions }) => {
-                if let Some(write) = about.write {
-                    let waiter = Waiter::Writer(from, about.op, write);
-                    self.persist_versions(about.key, versions, waiter, ctx);
+            Body::Store(Payload { subject, versions }) => {
+                if let Some(write) = subject.write {
+                    let waiter = Waiter::Writer(from, subject.op, write);
+                    self.persist_versions(subject.key, versions, waiter, ctx);
                 }
             }
-            Leg::Stored(about) => self.count_ack(from, about.op, ctx),
-            Leg::Fetch(about) => {
-                let versions = self.look_up(about.op, about.key, ctx);
-                let forgotten = self.disk.forgotten(about.key).map(Box::new);
-                let found = Leg::Fetched(Sent { about, versions }, forgotten);
-                ctx.send(from, Envelope(found));
+            Body::Stored(subject) => self.count_ack(from, subject.op, ctx),
+            Body::Fetch(subject) => {
+                let versions = self.look_up(subject.op, subject.key, ctx);
+                let forgotten = self.disk.forgotten(subject.key).map(Box::new);
+                let response = Body::Fetched(Payload { subject, versions }, forgotten);
+                ctx.send(from, Envelope(response));
             }
-            Leg::Fetched(Sent { about, versions }, forgotten) => {
+            Body::Fetched(Payload { subject, versions }, forgotten) => {
                 let forgotten = forgotten.map(|forgotten| *forgotten);
-                self.count_response(from, about, versions, forgotten, ctx);
+                self.count_response(from, subject, versions, forgotten, ctx);
             }
-            Leg::Hint(sent, home) => self.keep_hint(sent, home, Some(from), ctx),
-            Leg::Hinted(about, home) => self.count_ack(home, about.op, ctx),
-            Leg::Handoff(Sent { about, versions }, attempt) => {
-                if let Some(write) = about.write {
-                    let waiter = Waiter::Keeper(from, about.op, write, attempt);
-                    self.persist_versions(about.key, versions, waiter, ctx);
+            Body::Hint(payload, home) => self.keep_hint(payload, home, Some(from), ctx),
+            Body::Hinted(subject, home) => self.count_ack(home, subject.op, ctx),
+            Body::Handoff(Payload { subject, versions }, attempt) => {
+                if let Some(write) = subject.write {
+                    let waiter = Waiter::Keeper(from, subject.op, write, attempt);
+                    self.persist_versions(subject.key, versions, waiter, ctx);
                 }
             }
-            Leg::HandedOff(about, _) => self.drop_hint(from, about.op, false, ctx),
-            Leg::Repair(Sent { about, versions }, _) => {
-                self.persist_versions(about.key, versions, Waiter::Reader(from, about.op), ctx);
+            Body::HandedOff(subject, _) => self.drop_hint(from, subject.op, false, ctx),
+            Body::Repair(Payload { subject, versions }, _) => {
+                self.persist_versions(subject.key, versions, Waiter::Reader(from, subject.op), ctx);
             }
-            Leg::Repaired(about) => self.count_repaired(from, about.op, about.key, ctx),
-            Leg::Compare(number, theirs) => self.compared(from, number, theirs, ctx),
-            Leg::Differ(_, sets) => {
+            Body::Repaired(subject) => self.count_repaired(from, subject.op, subject.key, ctx),
+            Body::Compare(number, theirs) => self.on_compare(from, number, theirs, ctx),
+            Body::Differ(_, sets) => {
                 for (key, versions) in sets {
                     self.persist_versions(key, versions, Waiter::Nobody, ctx);
                 }
             }
-            Leg::Ping(number) => ctx.send(from, Envelope(Leg::Pong(number))),
-            Leg::Pong(_) => self.hand_off(from, ctx),
+            Body::Ping(number) => ctx.send(from, Envelope(Body::Pong(number))),
+            Body::Pong(_) => self.hand_off(from, ctx),
         }
     }
 
@@ -267,43 +269,43 @@ impl Replica for Leaderless {
 
     fn on_timer(&mut self, timer: Timer, ctx: &mut Ctx<'_, Self>) {
         match timer {
-            Timer::Forget(op) => {
-                self.forget_write(op, ctx);
-                self.forget_read(op, ctx);
+            Timer::Expire(op) => {
+                self.expire_write(op, ctx);
+                self.expire_read(op, ctx);
             }
             Timer::Replace(op) => {
-                self.replace_in_write(op, ctx);
-                self.replace_in_read(op, ctx);
+                self.write_to_stand_ins(op, ctx);
+                self.read_from_stand_ins(op, ctx);
             }
-            Timer::Ping(node) => self.ping_again(node, ctx),
-            Timer::Compare => self.compare(ctx),
+            Timer::Ping(node) => self.on_ping_timeout(node, ctx),
+            Timer::Compare => self.start_comparison(ctx),
             Timer::Tombstones => self.drop_tombstones(ctx),
-            Timer::AskOneMore(op) => self.ask_one_more(op, ctx),
+            Timer::SpeculativeRetry(op) => self.retry_speculatively(op, ctx),
         }
     }
 
     fn is_unfinished(timer: Timer) -> bool {
         match timer {
-            Timer::Forget(_) | Timer::Replace(_) | Timer::Ping(_) => true,
-            Timer::Compare | Timer::Tombstones | Timer::AskOneMore(_) => false,
+            Timer::Expire(_) | Timer::Replace(_) | Timer::Ping(_) => true,
+            Timer::Compare | Timer::Tombstones | Timer::SpeculativeRetry(_) => false,
         }
     }
 
     fn is_set_once(timer: Timer) -> bool {
         // A request arrives at most once, and a client's next try is a new operation.
-        matches!(timer, Timer::Forget(_))
+        matches!(timer, Timer::Expire(_))
     }
 
     fn tidy(&mut self, horizon: &Horizon<'_>) {
-        self.tidy_up(horizon);
+        self.erase_irrelevant_state(horizon);
     }
 
-    fn ignores(&self, _: NodeId, Envelope(leg): &Envelope, horizon: &Horizon<'_>) -> bool {
-        self.ignores_for_good(leg, horizon)
+    fn ignores(&self, _: NodeId, Envelope(body): &Envelope, horizon: &Horizon<'_>) -> bool {
+        self.ignores_for_good(body, horizon)
     }
 
-    fn asks_in_vain(&self, Envelope(leg): &Envelope, horizon: &Horizon<'_>) -> bool {
-        self.asks_for_nothing(leg, horizon)
+    fn asks_in_vain(&self, Envelope(body): &Envelope, horizon: &Horizon<'_>) -> bool {
+        self.is_obsolete_request(body, horizon)
     }
 
     fn stage(&self) -> u64 {
@@ -312,15 +314,17 @@ impl Replica for Leaderless {
 
     fn on_persisted(&mut self, change: StoreChange, ctx: &mut Ctx<'_, Self>) {
         match change {
-            StoreChange::Take(taken) => self.on_versions_persisted(taken, ctx),
-            StoreChange::Make(made) => {
-                let op = made.op;
-                self.disk.apply(&StoreChange::Make(made));
-                self.send_out(op, ctx);
+            StoreChange::Merge(taken) => self.on_versions_persisted(taken, ctx),
+            StoreChange::CreateVersion(own_versions) => {
+                let op = own_versions.op;
+                self.disk.apply(&StoreChange::CreateVersion(own_versions));
+                self.send_write(op, ctx);
             }
-            StoreChange::Keep(kept) => self.hint_kept(kept, ctx),
-            StoreChange::Drop(dropped) => self.hint_dropped(dropped, ctx),
-            StoreChange::Forget(key, version) => self.tombstone_dropped(key, version, ctx),
+            StoreChange::KeepHint(hint) => self.on_hint_persisted(hint, ctx),
+            StoreChange::DropHint(dropped) => self.on_hint_dropped(dropped, ctx),
+            StoreChange::DropTombstone(key, version) => {
+                self.on_tombstone_dropped(key, version, ctx)
+            }
             StoreChange::Start { .. } => self.disk.apply(&change),
         }
     }
@@ -330,17 +334,17 @@ impl Replica for Leaderless {
     }
 
     fn view(&self, _: &Settings) -> NodeView {
-        let writes = self
-            .writes
-            .iter()
-            .map(|(op, under_way)| under_way.waiting(op));
+        let writes = self.writes.iter().map(|(op, pending)| pending.waiting(op));
         let reads = self
             .reads
             .iter()
-            .filter_map(|(op, under_way)| under_way.waiting(op));
+            .filter_map(|(op, pending)| pending.waiting(op));
         let keys = || self.disk.held.iter().enumerate();
-        let beside = keys()
-            .flat_map(|(key, held)| held.iter().skip(1).map(move |one| (KeyId(key as u8), *one)));
+        let siblings = keys().flat_map(|(key, held)| {
+            held.iter()
+                .skip(1)
+                .map(move |sibling| (KeyId(key as u8), *sibling))
+        });
         let hints = self.disk.hints.iter().map(|hint| HintView {
             home: hint.home,
             key: hint.key,
@@ -368,7 +372,7 @@ impl Replica for Leaderless {
                     })
                     .collect()
             },
-            siblings: beside.collect(),
+            siblings: siblings.collect(),
             hints: hints.collect(),
             // An operation that has enough answers does not wait any more.
             waiting: writes
@@ -379,45 +383,48 @@ impl Replica for Leaderless {
     }
 }
 
-/// The copy's work.
+/// Storing and looking up versions, as a copy.
 impl Leaderless {
-    /// Persists versions, unless they are on its disk and only a repair asks for them.
+    /// Persists versions. Those from a repair or from anti-entropy are skipped if they are on disk already.
     fn persist_versions(
         &mut self,
         key: KeyId,
-        came: Siblings,
-        whose: Waiter,
+        incoming: Siblings,
+        waiter: Waiter,
         ctx: &mut Ctx<'_, Self>,
     ) {
-        match whose {
-            // They are on its disk already, so there is nothing to wait for.
-            Waiter::Reader(..) | Waiter::Nobody
-                if store::has_all(&self.versions(key, ctx), &came) =>
-            {
-                self.acknowledge_to(whose, key, ctx);
+        match waiter {
+            Waiter::Reader(..) | Waiter::Nobody if has_all(&self.versions(key, ctx), &incoming) => {
+                self.acknowledge_to(waiter, key, ctx);
             }
-            _ => ctx.persist(StoreChange::Take(IncomingVersions { key, came, whose })),
+            _ => ctx.persist(StoreChange::Merge(IncomingVersions {
+                key,
+                incoming,
+                waiter,
+            })),
         }
     }
 
-    /// Versions are on its disk.
     fn on_versions_persisted(
         &mut self,
-        IncomingVersions { key, came, whose }: IncomingVersions,
+        IncomingVersions {
+            key,
+            incoming,
+            waiter,
+        }: IncomingVersions,
         ctx: &mut Ctx<'_, Self>,
     ) {
         let (node, held) = (self.id, &mut self.disk.held[usize::from(key.0)]);
-        for &one in &came {
-            let (Some(version), Some(write)) = (one.version, one.write) else {
-                // A first value comes back. No write has made it, so there is nothing to record.
-                take_in(held, one);
+        for &arrived in &incoming {
+            let (Some(version), Some(write)) = (arrived.version, arrived.write) else {
+                // An initial value comes back. No write has made it, so there is nothing to record.
+                merge_version(held, arrived);
                 continue;
             };
-            // A version that comes again is not recorded. One that comes too late is, if the sender asked to store
-            // it.
-            let comes_again = held.iter().any(|other| other.version == one.version);
-            let newest = take_from(held, one, whose);
-            if newest || (whose.write() == Some(write) && !comes_again) {
+            // A duplicate is not recorded. A superseded version is, if it is the write that the sender asked to store.
+            let is_duplicate = held.iter().any(|other| other.version == arrived.version);
+            let newest = merge_from(held, arrived, waiter);
+            if newest || (waiter.write() == Some(write) && !is_duplicate) {
                 ctx.note(Kind::Stored {
                     node,
                     key,
@@ -427,45 +434,45 @@ impl Leaderless {
                 });
             }
             if newest && held.len() > 1 {
-                let others = held.iter().filter(|other| other.version != one.version);
-                for there in others.filter_map(|other| other.write) {
+                let others = held.iter().filter(|other| other.version != arrived.version);
+                for existing in others.filter_map(|other| other.write) {
                     ctx.note(Kind::Conflict {
                         node,
                         key,
-                        there,
+                        there: existing,
                         came: write,
                         kept: Kept::Both,
                     });
                 }
             }
         }
-        debug_assert!(
-            store::are_siblings(held),
-            "a copy holds only concurrent versions"
-        );
+        debug_assert!(are_siblings(held), "a copy holds only concurrent versions");
         self.schedule_tombstone_expiry(ctx);
-        self.acknowledge_to(whose, key, ctx);
+        self.acknowledge_to(waiter, key, ctx);
     }
 
     /// Tells the replica that waits for these versions that they are on disk.
-    fn acknowledge_to(&mut self, whose: Waiter, key: KeyId, ctx: &mut Ctx<'_, Self>) {
-        let about = |op, write| About { op, key, write };
-        match whose {
+    fn acknowledge_to(&mut self, waiter: Waiter, key: KeyId, ctx: &mut Ctx<'_, Self>) {
+        let subject = |op, write| Subject { op, key, write };
+        match waiter {
             Waiter::Writer(coordinator, op, _) if coordinator == self.id => {
                 self.count_ack(coordinator, op, ctx);
             }
             Waiter::Writer(coordinator, op, write) => {
-                ctx.send(coordinator, Envelope(Leg::Stored(about(op, Some(write)))));
+                ctx.send(
+                    coordinator,
+                    Envelope(Body::Stored(subject(op, Some(write)))),
+                );
             }
             Waiter::Keeper(keeper, op, write, attempt) => {
-                let leg = Leg::HandedOff(about(op, Some(write)), attempt);
-                ctx.send(keeper, Envelope(leg));
+                let body = Body::HandedOff(subject(op, Some(write)), attempt);
+                ctx.send(keeper, Envelope(body));
             }
             Waiter::Reader(coordinator, op) if coordinator == self.id => {
                 self.count_repaired(coordinator, op, key, ctx);
             }
             Waiter::Reader(coordinator, op) => {
-                ctx.send(coordinator, Envelope(Leg::Repaired(about(op, None))));
+                ctx.send(coordinator, Envelope(Body::Repaired(subject(op, None))));
             }
             Waiter::Nobody => {}
         }
@@ -476,8 +483,8 @@ impl Leaderless {
     fn look_up(&mut self, op: OpId, key: KeyId, ctx: &mut Ctx<'_, Self>) -> Siblings {
         let mut versions = self.versions(key, ctx);
         if !ctx.structure.copies_of(key).any(|copy| copy == self.id) {
-            for one in self.disk.hints.versions_of(key) {
-                take_in(&mut versions, one);
+            for hinted in self.disk.hints.versions_of(key) {
+                merge_version(&mut versions, hinted);
             }
         }
         let node = self.id;
@@ -505,10 +512,11 @@ impl Leaderless {
     }
 }
 
-/// How many dots a replica skips at least and at most. A counter has 16 bits, so it has room for three of the longest skips.
+/// The limits on how many dots a replica skips. A counter has 16 bits, enough for three of the longest skips.
 const SKIP_MIN: i64 = 1_000;
 const SKIP_MAX: i64 = 20_000;
-/// It skips one dot more for each such span on its clock, or 61 a second. So a later restore skips more than an earlier one.
+/// A replica skips one more dot for each such span on its clock, or 61 a second. So a later restore skips more than an earlier
+/// one.
 const US_PER_SKIPPED_DOT: i64 = 16_384;
 
 /// Dots.
@@ -525,26 +533,26 @@ impl Leaderless {
             }
             DiskAtStart::Intact => return,
         };
-        for made in &mut self.made {
-            made.skip(skip);
+        for own_versions in &mut self.own_versions {
+            own_versions.skip(skip);
         }
         ctx.persist(StoreChange::Start { skip });
     }
 
     /// The next dot for a key. It is higher than any of its own dots that the replica knows of.
     fn next_dot(&self, key: KeyId, seen: &Vector) -> Dot {
-        let (node, at) = (self.id, usize::from(self.id.0));
-        let made = self.made[usize::from(key.0)].counter;
+        let (node, own_index) = (self.id, usize::from(self.id.0));
+        let last_created = self.own_versions[usize::from(key.0)].counter;
         let known = self.disk.held[usize::from(key.0)]
             .iter()
             .map(|held| match held.version {
                 Some(Version::Dotted { dot, seen }) if dot.node == node => {
-                    dot.counter.max(seen.0[at])
+                    dot.counter.max(seen.0[own_index])
                 }
-                Some(Version::Dotted { seen, .. }) => seen.0[at],
+                Some(Version::Dotted { seen, .. }) => seen.0[own_index],
                 _ => 0,
             });
-        let last = known.fold(made.max(seen.0[at]), u16::max);
+        let last = known.fold(last_created.max(seen.0[own_index]), u16::max);
         Dot {
             node,
             counter: last.saturating_add(1),

@@ -3,14 +3,15 @@
 use crate::primitives::ids::{NodeId, Version};
 use crate::primitives::time::LocalTime;
 
-/// The timestamps that a coordinator has given.
+/// A coordinator's generator of unique timestamps.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(super) struct Stamps {
+    /// The time and the counter of the last timestamp.
     last: (LocalTime, u32),
-    /// The latest time that its clock has shown.
+    /// The latest time that the clock has shown.
     latest: LocalTime,
-    /// The highest counter that it has used.
-    most: u32,
+    /// The highest counter used so far.
+    max_counter: u32,
 }
 
 impl Default for Stamps {
@@ -19,25 +20,25 @@ impl Default for Stamps {
         Stamps {
             last: (never, 0),
             latest: never,
-            most: 0,
+            max_counter: 0,
         }
     }
 }
 
 impl Stamps {
-    /// A timestamp that it has not given before. A clock that is set back shows the same time twice.
+    /// Returns a new timestamp. It is unique even if the clock was set back, and shows the same time twice.
     pub(super) fn next(&mut self, coordinator: NodeId, now: LocalTime) -> Version {
-        let (at, counter) = self.last;
+        let (last_time, counter) = self.last;
         let counter = if now > self.latest {
             0
-        } else if now == at && now == self.latest {
+        } else if now == last_time && now == self.latest {
             counter + 1
         } else {
-            self.most + 1
+            self.max_counter + 1
         };
         self.last = (now, counter);
         self.latest = self.latest.max(now);
-        self.most = self.most.max(counter);
+        self.max_counter = self.max_counter.max(counter);
         Version::Stamp {
             at_us: now.0,
             coordinator,
@@ -45,7 +46,7 @@ impl Stamps {
         }
     }
 
-    /// A timestamp that copies do not compare. It has no counter, so it is later than all that it has given before.
+    /// Returns a timestamp that copies do not compare. It has no counter, so its time is later than that of all earlier ones.
     pub(super) fn by_arrival(&mut self, coordinator: NodeId, now: LocalTime) -> Version {
         self.latest = now.max(LocalTime(self.latest.0 + 1));
         Version::Stamp {

@@ -1,41 +1,41 @@
-//! What a replica can forget, or ignore for good, without behaving differently. This gives a search through all
-//! orders of events fewer states. All of it only holds if no timer ever goes off.
+//! State-space reduction for the model checker: the state that a replica can erase, and the messages that it can ignore for good,
+//! without behaving differently. All of this holds only if no timer ever fires.
 
-use super::reads::tidy_read;
-use super::wire::Leg;
+use super::reads::erase_response_order;
+use super::wire::Body;
 use super::{Leaderless, OpId};
 use crate::primitives::ordered::Ordered;
 use crate::protocol::Horizon;
 
 impl Leaderless {
     /// Drops state that can't matter any more.
-    pub(super) fn tidy_up(&mut self, horizon: &Horizon<'_>) {
+    pub(super) fn erase_irrelevant_state(&mut self, horizon: &Horizon<'_>) {
         if horizon.time_us > 0 {
             return;
         }
-        // A write that is done only counts late answers, and only timers use that count.
+        // An acknowledged write only counts late answers, and only timers use that count.
         let writes = std::mem::take(&mut self.writes);
-        let mut rest = Ordered::default();
+        let mut unacked = Ordered::default();
         for (op, write) in writes.iter().filter(|(_, write)| !write.is_done()) {
-            rest.insert(op, write.clone());
+            unacked.insert(op, write.clone());
         }
-        self.writes = rest;
-        self.reads.values_mut().for_each(tidy_read);
+        self.writes = unacked;
+        self.reads.values_mut().for_each(erase_response_order);
     }
 
-    /// Whether it gets an answer about an operation that is over.
-    pub(super) fn ignores_for_good(&self, leg: &Leg, horizon: &Horizon<'_>) -> bool {
-        let op = match leg {
-            Leg::Stored(about) | Leg::Repaired(about) => about.op,
-            Leg::Fetched(sent, _) => sent.about.op,
+    /// Whether this is an answer about an operation that is over.
+    pub(super) fn ignores_for_good(&self, body: &Body, horizon: &Horizon<'_>) -> bool {
+        let op = match body {
+            Body::Stored(subject) | Body::Repaired(subject) => subject.op,
+            Body::Fetched(sent, _) => sent.subject.op,
             _ => return false,
         };
         horizon.time_us == 0 && self.is_over(op)
     }
 
-    /// Whether it asked for an operation that is over.
-    pub(super) fn asks_for_nothing(&self, leg: &Leg, horizon: &Horizon<'_>) -> bool {
-        matches!(leg, Leg::Fetch(about) if horizon.time_us == 0 && self.is_over(about.op))
+    /// Whether this is a request of this coordinator for an operation that is over.
+    pub(super) fn is_obsolete_request(&self, body: &Body, horizon: &Horizon<'_>) -> bool {
+        matches!(body, Body::Fetch(subject) if horizon.time_us == 0 && self.is_over(subject.op))
     }
 
     fn is_over(&self, op: OpId) -> bool {

@@ -1,12 +1,13 @@
 //! Tombstones: what a deletion leaves behind, so that an older value does not come back. They expire.
 //!
-//! A replica drops a tombstone some time after the deletion's timestamp, by its own clock. By then every copy should
-//! have it. A copy that was down all this time still has the old value, and the others take it.
+//! A replica drops a tombstone some time after the deletion's timestamp, by its own clock. By then every copy should have it. A
+//! copy that was down all this time still has the old value, and spreads it to the others.
 
 use crate::primitives::ids::{Held, KeyId, Value, Version};
 use crate::primitives::time::LocalTime;
 use crate::protocol::Ctx;
-use crate::protocol::leaderless::store::{Siblings, copied, tombstone_gone};
+use crate::protocol::leaderless::siblings::{Siblings, copied};
+use crate::protocol::leaderless::store::tombstone_gone;
 use crate::protocol::leaderless::{Leaderless, StoreChange, Timer};
 use crate::scenario::{Settings, Versions};
 
@@ -24,10 +25,10 @@ pub(super) fn left_us(held: &Held, now: LocalTime, settings: &Settings) -> Optio
 }
 
 impl Leaderless {
-    /// What it has of a key, for a read or a repair.
+    /// This replica's versions of a key, for a read or a repair.
     ///
-    /// Only a forgotten deletion can take a first value away without putting a version in its place. So only if tombstones
-    /// expire does that value travel. It has no version, and every version covers it.
+    /// The initial value is included only if tombstones expire, because only then can it vanish without a version in its place.
+    /// It has no version, and every version covers it.
     #[inline]
     pub(super) fn versions(&self, key: KeyId, ctx: &Ctx<'_, Self>) -> Siblings {
         let held = &self.disk.held[usize::from(key.0)];
@@ -51,8 +52,8 @@ impl Leaderless {
             return;
         }
         let held = self.disk.held.iter().flatten();
-        let left = held.filter_map(|held| left_us(held, ctx.now, ctx.settings));
-        if let Some((left_us, _)) = left.min_by_key(|(left_us, _)| *left_us) {
+        let remaining = held.filter_map(|held| left_us(held, ctx.now, ctx.settings));
+        if let Some((left_us, _)) = remaining.min_by_key(|(left_us, _)| *left_us) {
             ctx.set_timer(Timer::Tombstones, left_us);
         }
     }
@@ -66,26 +67,26 @@ impl Leaderless {
                 (left_us == 0).then_some(version)
             });
             if let Some(version) = expired {
-                ctx.persist(StoreChange::Forget(KeyId(key as u8), version));
+                ctx.persist(StoreChange::DropTombstone(KeyId(key as u8), version));
                 has_dropped = true;
             }
         }
-        // If the settings have changed, the timer may have gone off too early.
+        // If the settings have changed, the timer may have fired too early.
         if !has_dropped {
             self.schedule_tombstone_expiry(ctx);
         }
     }
 
-    /// A tombstone is gone from its disk.
-    pub(super) fn tombstone_dropped(
+    /// Called when a tombstone's removal is on disk.
+    pub(super) fn on_tombstone_dropped(
         &mut self,
         key: KeyId,
         version: Version,
         ctx: &mut Ctx<'_, Self>,
     ) {
         let dropped = self.disk.forget(key, version);
-        if let Some(gone) = dropped.and_then(|held| tombstone_gone(self.id, key, &held)) {
-            ctx.note(gone);
+        if let Some(record) = dropped.and_then(|held| tombstone_gone(self.id, key, &held)) {
+            ctx.note(record);
         }
         self.schedule_tombstone_expiry(ctx);
     }

@@ -1,68 +1,69 @@
-//! The messages between coordinators, copies, and the nodes that stand in for copies.
+//! The messages of leaderless replication: between coordinators, a key's copies, and the nodes that stand in for copies.
 
 use crate::primitives::ids::{Held, KeyId, NodeId, OpId, PartitionId, WriteId};
 use crate::primitives::rng::Topic;
 use crate::protocol::Message;
-use crate::protocol::leaderless::store::{Siblings, copied};
+use crate::protocol::leaderless::siblings::{Siblings, copied};
 use crate::trace::{Carries, MessageKind};
 
 /// A message between replicas, or to or from a proxy.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Envelope(pub(super) Leg);
+pub struct Envelope(pub(super) Body);
 
+/// W, A, R and S are the four legs of the WARS latency model: write, acknowledgement, read and response.
 #[derive(Clone, Debug, PartialEq)]
-pub(super) enum Leg {
-    /// Please store this (W).
-    Store(Sent),
-    /// It is on my disk (A).
-    Stored(About),
-    /// What have you got (R)?
-    Fetch(About),
-    /// This (S). If I have nothing: the deletion that I have forgotten, only for observers.
-    Fetched(Sent, Option<Box<Held>>),
-    /// Please keep this for a replica that is down.
-    Hint(Sent, NodeId),
-    /// It is on my disk.
-    Hinted(About, NodeId),
-    /// This is yours. The number counts how often it was sent.
-    Handoff(Sent, u32),
-    /// It is on my disk.
-    HandedOff(About, u32),
-    /// You lack this. The number counts how often it was sent.
-    Repair(Sent, u32),
-    /// It is on my disk.
-    Repaired(About),
-    /// This is what I have of the keys that both of us store.
+pub(super) enum Body {
+    /// Asks a copy to store a write (W).
+    Store(Payload),
+    /// Acknowledges `Store` (A).
+    Stored(Subject),
+    /// Asks for the versions of a key (R).
+    Fetch(Subject),
+    /// Answers `Fetch` (S). If there are no versions: the deletion whose tombstone was dropped, only for observers.
+    Fetched(Payload, Option<Box<Held>>),
+    /// Asks a stand-in to keep a write for this replica, which is down.
+    Hint(Payload, NodeId),
+    /// Acknowledges `Hint`.
+    Hinted(Subject, NodeId),
+    /// Delivers a hint to its replica, with the number of the attempt.
+    Handoff(Payload, u32),
+    /// Acknowledges `Handoff`.
+    HandedOff(Subject, u32),
+    /// Read repair: versions that the receiver lacks, with the number of the attempt.
+    Repair(Payload, u32),
+    /// Acknowledges `Repair`.
+    Repaired(Subject),
+    /// Anti-entropy: the round, and the sender's versions of the keys that both replicas store.
     Compare(u32, Vec<(KeyId, Siblings)>),
-    /// And this is what you lack.
+    /// Answers `Compare` with the versions that its sender lacks.
     Differ(u32, Vec<(KeyId, Siblings)>),
-    /// Are you there?
+    /// Checks whether the receiver is up.
     Ping(u32),
-    /// I am.
+    /// Answers `Ping`.
     Pong(u32),
 }
 
-/// What a message is about.
+/// The operation and the key that a message belongs to.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub(super) struct About {
+pub(super) struct Subject {
     pub op: OpId,
     pub key: KeyId,
-    /// The write that it asks for, or answers for.
+    /// The write that is stored or acknowledged.
     pub write: Option<WriteId>,
 }
 
 /// Versions that are sent, and the operation that they belong to.
 #[derive(Debug, PartialEq)]
-pub(super) struct Sent {
-    pub about: About,
+pub(super) struct Payload {
+    pub subject: Subject,
     pub versions: Siblings,
 }
 
-/// A derived one would copy the versions one by one.
-impl Clone for Sent {
+/// A derived `Clone` would copy the versions one by one.
+impl Clone for Payload {
     fn clone(&self) -> Self {
-        Sent {
-            about: self.about,
+        Payload {
+            subject: self.subject,
             versions: copied(&self.versions),
         }
     }
@@ -71,99 +72,103 @@ impl Clone for Sent {
 impl Message for Envelope {
     fn kind(&self) -> MessageKind {
         match self.0 {
-            Leg::Store(..) => MessageKind::Store,
-            Leg::Stored(..) => MessageKind::Stored,
-            Leg::Fetch(..) => MessageKind::Fetch,
-            Leg::Fetched(..) => MessageKind::Fetched,
-            Leg::Hint(..) => MessageKind::Hint,
-            Leg::Hinted(..) => MessageKind::Hinted,
-            Leg::Handoff(..) => MessageKind::Handoff,
-            Leg::HandedOff(..) => MessageKind::HandedOff,
-            Leg::Repair(..) => MessageKind::Repair,
-            Leg::Repaired(..) => MessageKind::Repaired,
-            Leg::Compare(..) => MessageKind::Compare,
-            Leg::Differ(..) => MessageKind::Differ,
-            Leg::Ping(..) => MessageKind::Ping,
-            Leg::Pong(..) => MessageKind::Pong,
+            Body::Store(..) => MessageKind::Store,
+            Body::Stored(..) => MessageKind::Stored,
+            Body::Fetch(..) => MessageKind::Fetch,
+            Body::Fetched(..) => MessageKind::Fetched,
+            Body::Hint(..) => MessageKind::Hint,
+            Body::Hinted(..) => MessageKind::Hinted,
+            Body::Handoff(..) => MessageKind::Handoff,
+            Body::HandedOff(..) => MessageKind::HandedOff,
+            Body::Repair(..) => MessageKind::Repair,
+            Body::Repaired(..) => MessageKind::Repaired,
+            Body::Compare(..) => MessageKind::Compare,
+            Body::Differ(..) => MessageKind::Differ,
+            Body::Ping(..) => MessageKind::Ping,
+            Body::Pong(..) => MessageKind::Pong,
         }
     }
 
     fn topic(&self) -> Topic {
-        let of = |about: &About, part: u8, attempt: u32| Topic {
-            partition: PartitionId(part),
+        let topic_of = |subject: &Subject, discriminator: u8, attempt: u32| Topic {
+            partition: PartitionId(discriminator),
             attempt,
-            ..Topic::of(about.op)
+            ..Topic::of(subject.op)
         };
         match &self.0 {
-            Leg::Store(Sent { about, .. }) | Leg::Stored(about) => of(about, 0, 0),
+            Body::Store(Payload { subject, .. }) | Body::Stored(subject) => topic_of(subject, 0, 0),
             // A read may ask for several keys at once. Each is a message of its own.
-            Leg::Fetch(about) | Leg::Fetched(Sent { about, .. }, _) | Leg::Repaired(about) => {
-                of(about, about.key.0, 0)
+            Body::Fetch(subject)
+            | Body::Fetched(Payload { subject, .. }, _)
+            | Body::Repaired(subject) => topic_of(subject, subject.key.0, 0),
+            Body::Repair(Payload { subject, .. }, attempt) => {
+                topic_of(subject, subject.key.0, *attempt)
             }
-            Leg::Repair(Sent { about, .. }, attempt) => of(about, about.key.0, *attempt),
             // One node may stand in for several copies.
-            Leg::Hint(Sent { about, .. }, home) | Leg::Hinted(about, home) => of(about, home.0, 0),
-            Leg::Handoff(Sent { about, .. }, attempt) | Leg::HandedOff(about, attempt) => {
-                of(about, 0, *attempt)
+            Body::Hint(Payload { subject, .. }, home) | Body::Hinted(subject, home) => {
+                topic_of(subject, home.0, 0)
             }
-            Leg::Compare(number, _)
-            | Leg::Differ(number, _)
-            | Leg::Ping(number)
-            | Leg::Pong(number) => Topic::counted(*number, PartitionId(0)),
+            Body::Handoff(Payload { subject, .. }, attempt) | Body::HandedOff(subject, attempt) => {
+                topic_of(subject, 0, *attempt)
+            }
+            Body::Compare(number, _)
+            | Body::Differ(number, _)
+            | Body::Ping(number)
+            | Body::Pong(number) => Topic::counted(*number, PartitionId(0)),
         }
     }
 
     #[cfg_attr(not(any(feature = "parts", debug_assertions)), inline(always))]
     fn carries(&self) -> Carries {
-        let of = |about: &About| Carries {
-            op: Some(about.op),
-            key: Some(about.key),
-            write: about.write,
+        let summary = |subject: &Subject| Carries {
+            op: Some(subject.op),
+            key: Some(subject.key),
+            write: subject.write,
             ..Carries::default()
         };
         match &self.0 {
-            Leg::Fetched(Sent { about, versions }, _)
-            | Leg::Repair(Sent { about, versions }, _) => Carries {
-                write: latest(versions),
-                entries: beyond_one(versions.len()),
-                ..of(about)
+            Body::Fetched(Payload { subject, versions }, _)
+            | Body::Repair(Payload { subject, versions }, _) => Carries {
+                write: latest_write(versions),
+                entries: count_if_several(versions.len()),
+                ..summary(subject)
             },
-            Leg::Store(sent) | Leg::Hint(sent, _) | Leg::Handoff(sent, _) => Carries {
-                entries: beyond_one(sent.versions.len()),
-                ..of(&sent.about)
+            Body::Store(payload) | Body::Hint(payload, _) | Body::Handoff(payload, _) => Carries {
+                entries: count_if_several(payload.versions.len()),
+                ..summary(&payload.subject)
             },
-            Leg::Stored(about)
-            | Leg::Fetch(about)
-            | Leg::Hinted(about, _)
-            | Leg::HandedOff(about, _)
-            | Leg::Repaired(about) => of(about),
-            Leg::Compare(_, sets) => Carries {
-                entries: count(sets),
+            Body::Stored(subject)
+            | Body::Fetch(subject)
+            | Body::Hinted(subject, _)
+            | Body::HandedOff(subject, _)
+            | Body::Repaired(subject) => summary(subject),
+            Body::Compare(_, sets) => Carries {
+                entries: count_writes(sets),
                 ..Carries::default()
             },
-            Leg::Differ(_, sets) => Carries {
-                write: sets.iter().filter_map(|(_, set)| latest(set)).max(),
-                entries: count(sets),
+            Body::Differ(_, sets) => Carries {
+                write: sets.iter().filter_map(|(_, set)| latest_write(set)).max(),
+                entries: count_writes(sets),
                 ..Carries::default()
             },
-            Leg::Ping(_) | Leg::Pong(_) => Carries::default(),
+            Body::Ping(_) | Body::Pong(_) => Carries::default(),
         }
     }
 }
 
-/// How many writes these are. A first value is none.
-fn count(sets: &[(KeyId, Siblings)]) -> u16 {
+/// The number of writes in these sets. An initial value is not a write.
+fn count_writes(sets: &[(KeyId, Siblings)]) -> u16 {
     sets.iter()
         .flat_map(|(_, set)| set)
         .filter(|held| held.write.is_some())
         .count() as u16
 }
 
-fn latest(versions: &Siblings) -> Option<WriteId> {
+fn latest_write(versions: &Siblings) -> Option<WriteId> {
     versions.iter().filter_map(|held| held.write).max()
 }
 
 /// How many versions a message carries, or 0 for a single one, which is the usual case.
-fn beyond_one(count: usize) -> u16 {
+fn count_if_several(count: usize) -> u16 {
     if count > 1 { count as u16 } else { 0 }
 }

@@ -1,17 +1,17 @@
-//! Causal delivery: a write waits at a replica until all that it depends on is there.
+//! Causal delivery: a replica holds a write back until it has everything that the write depends on.
 //!
 //! Each replica has a vector clock: for each leader, how many of its writes the replica has. A leader stamps a write with
 //! its clock, and other replicas hold the write back until their own clock has reached that stamp (Birman, Schiper and
 //! Stephenson, 1991). The stamp is the update's `seen`. So each log has causes before their effects.
 //!
-//! A client sends along the writes that it has seen since its last write, and that write, as in COPS (Lloyd et al., 2011).
-//! If it has seen them elsewhere, its leader takes the new write only once it has them too.
+//! A client sends along the writes that it has seen since its last write, and that write, as in COPS (Lloyd et al., 2011). The
+//! leader parks the new write until it has those too.
 //!
 //! What is held back is only in memory, and is not acknowledged. After a crash, it is sent again.
 
 use std::sync::Arc;
 
-use super::disk::PendingAnswer;
+use super::disk::PendingReply;
 use super::wire::{Batch, Update};
 use super::{MultiLeader, Timer};
 use crate::facts::grown;
@@ -20,17 +20,18 @@ use crate::primitives::rng::Topic;
 use crate::protocol::{Ctx, Terms};
 use crate::trace::DetailKind;
 
-/// A replica's clock, and what waits for it.
+/// A replica's vector clock, and the writes that wait for it.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(super) struct CausalDelivery {
-    /// Counts the updates that it has taken. Some may still be on their way to the disk.
+    /// Counts the accepted updates. Some may still be on their way to the disk.
     pub clock: Vector,
-    /// Counts those on its disk.
+    /// Counts the updates on disk.
     on_disk: Vector,
-    /// The writes on its disk, as bits.
+    /// The ids of the writes on disk, as a bit set.
     writes: Vec<u64>,
-    /// Updates that have come too early, each with its sender and the topic of its message.
+    /// Updates whose dependencies are missing, each with its sender and the topic that identifies its message.
     held_back: Vec<(Arc<Update>, NodeId, Topic)>,
+    /// Clients' writes whose dependencies are not on disk yet.
     parked: Vec<ClientWrite>,
 }
 
@@ -42,46 +43,46 @@ pub(super) struct ClientWrite {
     pub key: KeyId,
     pub change: Change,
     pub terms: Terms,
-    /// The values that it depends on.
+    /// The values that the write depends on.
     pub past: Vec<(KeyId, Held)>,
 }
 
-/// An update's own place in the clock of its leader.
-pub(super) fn tick(origin: NodeId, clock: &Vector) -> Dot {
+/// The dot of the next update of `origin`, whose vector clock is `clock`.
+pub(super) fn next_dot(origin: NodeId, clock: &Vector) -> Dot {
     Dot {
         node: origin,
         counter: clock.0[usize::from(origin.0)].saturating_add(1),
     }
 }
 
-/// The vector clock of an update, with the update itself.
+/// The vector clock of an update, including the update's own dot.
 fn stamp(update: &Update) -> Vector {
     let mut stamp = update.seen;
-    stamp.cover(tick(update.stream.origin, &update.seen));
+    stamp.cover(next_dot(update.stream.origin, &update.seen));
     stamp
 }
 
-/// Where a set of writes keeps this one: the index of a word, and a bit in it.
+/// A write's position in a bit set: the index of a word, and a mask.
 fn bit_of(WriteId(write): WriteId) -> (usize, u64) {
     ((write / u64::BITS) as usize, 1 << (write % u64::BITS))
 }
 
 impl CausalDelivery {
     /// The state of a replica that starts with this log.
-    pub fn of(log: &[Arc<Update>]) -> Self {
+    pub fn from_log(log: &[Arc<Update>]) -> Self {
         let mut causal = CausalDelivery::default();
         log.iter().for_each(|update| causal.count_on_disk(update));
         causal.clock = causal.on_disk;
         causal
     }
 
-    /// Counts an update that the replica takes.
+    /// Advances the clock for an accepted update.
     pub fn count(&mut self, update: &Update) {
         self.clock.join(&stamp(update));
     }
 
-    /// An update is on the disk of `node`.
-    pub fn keep(&mut self, node: NodeId, update: &Update) -> DetailKind {
+    /// Records that an update is on the disk of `node`. Returns the detail for the trace.
+    pub fn on_persisted(&mut self, node: NodeId, update: &Update) -> DetailKind {
         debug_assert!(
             self.on_disk.covers_all(&update.seen),
             "causes are on the disk before their effects"
@@ -95,15 +96,18 @@ impl CausalDelivery {
         }
     }
 
-    /// The client of this write no longer waits.
+    /// Drops a parked write whose client no longer waits.
     pub fn give_up(&mut self, op: OpId) {
         self.parked.retain(|parked| parked.op != op);
     }
 
     /// The writes that wait here, oldest first.
     pub fn waiting(&self) -> impl Iterator<Item = (OpId, WriteId)> {
-        let updates = self.held_back.iter().map(|(it, ..)| (it.op, it.write));
-        updates.chain(self.parked.iter().map(|it| (it.op, it.write)))
+        let updates = self
+            .held_back
+            .iter()
+            .map(|(update, ..)| (update.op, update.write));
+        updates.chain(self.parked.iter().map(|parked| (parked.op, parked.write)))
     }
 
     fn count_on_disk(&mut self, update: &Update) {
@@ -119,62 +123,56 @@ impl CausalDelivery {
 }
 
 impl MultiLeader {
-    /// Takes a client's write, or lets it wait.
-    pub(super) fn write_in_turn(&mut self, asked: ClientWrite, ctx: &mut Ctx<'_, Self>) {
-        match (self.lacks(&asked.past), &mut self.causal) {
+    /// Executes a client's write, or parks it until its dependencies are on disk.
+    pub(super) fn write_or_park(&mut self, request: ClientWrite, ctx: &mut Ctx<'_, Self>) {
+        match (self.missing_dependency(&request.past), &mut self.causal) {
             (Some(awaited), Some(causal)) => {
                 self.details.push(DetailKind::WriteParked {
                     node: self.id,
-                    write: asked.write,
+                    write: request.write,
                     awaited,
                 });
-                ctx.set_timer(Timer::Certify(asked.op), ctx.settings.client_timeout_us);
-                causal.parked.push(asked);
+                ctx.set_timer(Timer::Certify(request.op), ctx.settings.client_timeout_us);
+                causal.parked.push(request);
             }
-            _ => self.write(
-                asked.op,
-                asked.write,
-                asked.key,
-                asked.change,
-                &asked.terms,
-                ctx,
-            ),
+            _ => self.write(&request, ctx),
         }
     }
 
-    /// Takes the clients' writes that no longer have to wait.
-    pub(super) fn take_parked(&mut self, ctx: &mut Ctx<'_, Self>) {
+    /// Executes the parked writes whose dependencies have arrived.
+    pub(super) fn resume_parked_writes(&mut self, ctx: &mut Ctx<'_, Self>) {
         let parked = self
             .causal
             .as_mut()
-            .map(|it| std::mem::take(&mut it.parked));
-        for asked in parked.unwrap_or_default() {
-            if self.lacks(&asked.past).is_none() {
-                ctx.cancel_timer(Timer::Certify(asked.op));
-                self.write_in_turn(asked, ctx);
+            .map(|causal| std::mem::take(&mut causal.parked));
+        for request in parked.unwrap_or_default() {
+            if self.missing_dependency(&request.past).is_none() {
+                ctx.cancel_timer(Timer::Certify(request.op));
+                self.write_or_park(request, ctx);
             } else if let Some(causal) = &mut self.causal {
-                causal.parked.push(asked);
+                causal.parked.push(request);
             }
         }
     }
 
-    /// The write of the first of these values that is not on its disk.
-    fn lacks(&self, past: &[(KeyId, Held)]) -> Option<WriteId> {
+    /// The first dependency in `past` that is not on disk.
+    fn missing_dependency(&self, past: &[(KeyId, Held)]) -> Option<WriteId> {
         let causal = self.causal.as_ref()?;
         past.iter().find_map(|(key, held)| {
             // A merged value is made of many writes.
             let has_parts = match held.version {
-                Some(Version::Dotted { dot, seen }) if seen.covers(dot) => {
-                    self.store.keys[usize::from(key.0)].taken.covers_all(&seen)
-                }
+                Some(Version::Dotted { dot, seen }) if seen.covers(dot) => self.store.keys
+                    [usize::from(key.0)]
+                .applied
+                .covers_all(&seen),
                 _ => true,
             };
             held.write.filter(|write| !causal.has(*write) || !has_parts)
         })
     }
 
-    /// Of these updates, returns those that it takes now, and holds back the others that are new.
-    pub(super) fn take_or_hold_back(
+    /// Returns the updates that can be accepted now, and holds back the other new ones.
+    pub(super) fn accept_or_hold_back(
         &mut self,
         from: NodeId,
         topic: Topic,
@@ -183,16 +181,16 @@ impl MultiLeader {
         let Some(causal) = &mut self.causal else {
             return updates;
         };
-        let mut taken = Batch::new();
+        let mut accepted = Batch::new();
         for update in updates {
-            if causal.clock.covers_all(&update.seen) && self.taken.take(&update) {
+            if causal.clock.covers_all(&update.seen) && self.accepted.accept_next(&update) {
                 causal.count(&update);
-                taken.push(update);
-            } else if !self.taken.has(&update)
+                accepted.push(update);
+            } else if !self.accepted.has(&update)
                 && !causal
                     .held_back
                     .iter()
-                    .any(|(it, ..)| it.write == update.write)
+                    .any(|(held, ..)| held.write == update.write)
             {
                 self.details.push(DetailKind::HeldBack {
                     node: self.id,
@@ -204,28 +202,30 @@ impl MultiLeader {
                 causal.held_back.push((update, from, topic));
             }
         }
-        taken
+        accepted
     }
 
-    /// Takes the updates that no longer have to wait.
-    pub(super) fn take_held_back(&mut self, ctx: &mut Ctx<'_, Self>) {
+    /// Accepts the held-back updates whose dependencies have arrived.
+    pub(super) fn accept_held_back(&mut self, ctx: &mut Ctx<'_, Self>) {
         while let Some(causal) = &mut self.causal {
-            let taken = &mut self.taken;
-            causal.held_back.retain(|(update, ..)| !taken.has(update));
-            let is_due = |(update, ..): &(Arc<Update>, NodeId, Topic)| {
-                causal.clock.covers_all(&update.seen) && taken.take(update)
+            let accepted = &mut self.accepted;
+            causal
+                .held_back
+                .retain(|(update, ..)| !accepted.has(update));
+            let accept_if_ready = |(update, ..): &(Arc<Update>, NodeId, Topic)| {
+                causal.clock.covers_all(&update.seen) && accepted.accept_next(update)
             };
-            let Some(place) = causal.held_back.iter().position(is_due) else {
+            let Some(index) = causal.held_back.iter().position(accept_if_ready) else {
                 return;
             };
-            let (update, to, topic) = causal.held_back.remove(place);
+            let (update, to, topic) = causal.held_back.remove(index);
             causal.count(&update);
-            let then = PendingAnswer::Answer {
+            let reply = PendingReply::ToPeer {
                 to,
                 topic,
-                question: None,
+                nonce: None,
             };
-            self.persist(Batch::from_iter([update]), then, ctx);
+            self.persist(Batch::from_iter([update]), reply, ctx);
         }
     }
 }

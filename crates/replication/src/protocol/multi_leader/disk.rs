@@ -1,4 +1,4 @@
-//! What survives a crash: every update, in the order of arrival, and the resulting state of each key.
+//! A multi-leader replica's persistent state: every update, in the order of arrival, and the resulting state of each key.
 //!
 //! Nothing is ever trimmed. So a leader that has lost its disk gets everything back, even its own updates.
 
@@ -14,15 +14,15 @@ use crate::protocol::single_leader::{LogChange, Logs};
 use crate::scenario::{Conflicts, Structure};
 use crate::trace::Kind;
 
-/// A replica's disk. A running replica has the same in memory.
+/// A replica's disk. A running replica has a copy in memory.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Store {
     pub(super) conflicts: Conflicts,
-    /// Its newest life.
-    pub(super) life: i64,
+    /// The replica's latest incarnation number.
+    pub(super) incarnation: i64,
     /// All updates, in the order of arrival. So an update always comes after those that its writer had seen.
     pub(super) log: Vec<Arc<Update>>,
-    /// How many updates it has, by stream.
+    /// The number of updates, by stream.
     pub(super) counts: Counts,
     /// The resulting state, by key.
     pub(super) keys: Vec<KeyState>,
@@ -33,44 +33,44 @@ pub struct Store {
 /// A change to a disk.
 #[derive(Clone, Debug, PartialEq)]
 pub enum DiskChange {
-    /// To the log of all writes.
+    /// A change to the log of all writes.
     Log(LogChange),
-    /// A new life begins.
-    Life(i64),
-    /// Updates.
+    /// A new incarnation begins.
+    Incarnation(i64),
+    /// Updates are appended.
     Updates {
-        /// The next ones of their streams.
+        /// Each is the next one of its stream.
         updates: Batch,
         /// The answer to send once they are on disk.
-        then: PendingAnswer,
+        reply: PendingReply,
     },
 }
 
 /// The answer to send once updates are on disk.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub enum PendingAnswer {
-    /// "Done", to a client.
-    Acknowledge(OpId),
-    /// "I have these", to the replica that sent them.
-    Answer {
+pub enum PendingReply {
+    /// An acknowledgement to a client.
+    ToClient(OpId),
+    /// An acknowledgement to the replica that sent the updates.
+    ToPeer {
         /// The receiver.
         to: NodeId,
         /// The topic of the message that brought the updates.
         topic: Topic,
-        /// The question in that message, if any.
-        question: Option<i64>,
+        /// The nonce of the resync request in that message, if any.
+        nonce: Option<i64>,
     },
 }
 
 impl Store {
-    /// Takes the next update of a stream.
-    pub(super) fn take(&mut self, update: &Arc<Update>) -> UpdateEffect {
+    /// Appends the next update of a stream, and applies it to its key.
+    pub(super) fn append(&mut self, update: &Arc<Update>) -> UpdateEffect {
         self.counts.raise(update.stream, update.number);
         self.log.push(Arc::clone(update));
         self.keys[usize::from(update.key.0)].take(update, self.conflicts)
     }
 
-    /// What a read would show of each key. Siblings follow each other.
+    /// What a read would return for each key. Siblings follow each other.
     #[cfg(test)]
     pub(super) fn shown(&self) -> Vec<Vec<crate::primitives::ids::Held>> {
         self.keys.iter().map(|key| key.held().to_vec()).collect()
@@ -83,7 +83,7 @@ impl Disk for Store {
     fn empty(structure: &Structure) -> Self {
         Store {
             conflicts: structure.conflicts,
-            life: Incarnation::FIRST,
+            incarnation: Incarnation::FIRST,
             log: Vec::new(),
             counts: Counts::default(),
             keys: vec![KeyState::default(); usize::from(structure.keys)],
@@ -98,9 +98,9 @@ impl Disk for Store {
                     order.apply(change);
                 }
             }
-            DiskChange::Life(life) => self.life = *life,
+            DiskChange::Incarnation(incarnation) => self.incarnation = *incarnation,
             DiskChange::Updates { updates, .. } => updates.iter().for_each(|update| {
-                self.take(update);
+                self.append(update);
             }),
         }
     }
@@ -124,9 +124,10 @@ impl Disk for Store {
         if let Some(order) = &self.order {
             return order.contents(node);
         }
-        let holds = |update: &&Arc<Update>| {
-            let made_of = self.keys[usize::from(update.key.0)].made_of();
-            made_of.is_none_or(|some| some.iter().any(|one| Arc::ptr_eq(one, update)))
+        let is_current = |update: &&Arc<Update>| {
+            let contributing_writes = self.keys[usize::from(update.key.0)].contributing_writes();
+            contributing_writes
+                .is_none_or(|writes| writes.iter().any(|write| Arc::ptr_eq(write, update)))
         };
         let stored = |update: &Arc<Update>| Kind::Stored {
             node,
@@ -135,7 +136,7 @@ impl Disk for Store {
             write: update.write,
             newest: true,
         };
-        self.log.iter().filter(holds).map(stored).collect()
+        self.log.iter().filter(is_current).map(stored).collect()
     }
 
     fn bytes(&self) -> usize {

@@ -1,26 +1,25 @@
-//! Many leaders: each region has one. It takes the region's writes, says "done" once they are on its own disk, and
-//! sends them on.
+//! Multi-leader replication: each region has a leader, which acknowledges the region's writes once they are on its own disk, and
+//! then replicates them as *updates*.
 //!
-//! Guarantees: replicas converge once every update has reached all of them, unless the last to arrive wins. That is all. An acknowledged write is
-//! only on one disk, and writes that two leaders take at the same time are in conflict.
+//! Guarantees: only that replicas converge once every update has reached all of them, unless the last to arrive wins. An
+//! acknowledged write is on just one disk, and concurrent writes at two leaders conflict.
 //!
-//! Each leader numbers the updates that it takes, and every replica takes them in that order. So a count for each
-//! leader says what a replica has. Updates travel in only one way: a replica sends its peers what they lack, in the
-//! order in which it got the updates itself.
+//! The updates that a leader creates form its numbered *stream*, which every replica accepts in order. So one count for each
+//! stream says what a replica has. A replica sends its peers what they lack, in the order in which it received it:
 //! - *all to all*: a leader sends its own updates to each other leader;
 //! - *ring*: it sends everything to the next one;
 //! - *star*: the first leader sends everything to each, and each to the first;
 //! - a leader sends everything to the followers of its region.
 //!
-//! After a restart, a replica and its peers ask each other what they have, and only the new answers count. A leader
-//! gets its own lost updates back in the same way. Until then it takes no write: it waits until its peers have
-//! answered and it has all of its own updates that they have, or until two `resend_ms` have passed. In each life it
-//! begins a new stream and counts from 1, so a number that is lost is never given again.
+//! After a restart, a replica and its peers resynchronise: they ask each other what they have, and only the new answers count. A
+//! leader gets its own lost updates back in the same way. It accepts no write until its peers have answered and it has all of its
+//! own updates that they have, or until two `resend_ms` have passed. Each incarnation begins a new stream and counts from 1, so a
+//! lost number is never reused.
 //!
 //! There is no promotion inside a region. While its leader is down, its clients go to other regions: see
 //! [`routing`](crate::protocol::routing).
 //!
-//! With causal delivery, an update may have to wait before it is taken: see `causal.rs`.
+//! With causal delivery, an update may have to wait before it is accepted: see `causal.rs`.
 //!
 //! If conflicting writes are refused, none of this is used: see `certified/`.
 
@@ -38,15 +37,15 @@ use crate::primitives::time::LocalTime;
 use crate::protocol::defect::{self, Defect};
 use crate::protocol::multi_leader::causal::{CausalDelivery, ClientWrite};
 use crate::protocol::multi_leader::certified::Certified;
-use crate::protocol::multi_leader::disk::{DiskChange, PendingAnswer, Store};
+use crate::protocol::multi_leader::disk::{DiskChange, PendingReply, Store};
 use crate::protocol::multi_leader::peers::{Peer, peers_of};
 use crate::protocol::multi_leader::state::KeyState;
 use crate::protocol::multi_leader::wire::{
     Batch, Body, Counts, Envelope, Incarnation, Payload, Update,
 };
-use crate::protocol::single_leader::total_order::OneOrder;
+use crate::protocol::single_leader::total_order::TotalOrder;
 use crate::protocol::single_leader::{self, SingleLeader};
-use crate::protocol::{Ctx, Disk, Items, KnownLeader, Replica, Reply, Request, Terms};
+use crate::protocol::{Ctx, Disk, Items, KnownLeader, Replica, Reply, Request};
 use crate::scenario::{Conflicts, Settings, Structure, Winner};
 use crate::trace::{Action, DetailKind, Kind};
 use crate::view::{NodeView, Role, Waiting};
@@ -69,24 +68,25 @@ pub mod wire;
 #[derive(Clone, Debug, PartialEq)]
 pub struct MultiLeader {
     id: NodeId,
-    /// The leader of its region.
+    /// The leader of this replica's region.
     leader: NodeId,
-    /// Its incarnation number. It grows with each restart, so peers can tell new updates from those that it lost.
-    life: i64,
-    /// What is on its disk. A leader's reads show that.
+    /// Grows with each restart, so that peers can tell new updates from lost ones.
+    incarnation: i64,
+    /// A copy of the disk. A leader serves reads from it.
     store: Store,
-    /// What it has taken, by stream. Some of these updates may still be on their way to the disk.
-    taken: Counts,
+    /// The accepted updates, by stream. Some may still be on their way to the disk.
+    accepted: Counts,
     /// The updates that are on their way to the disk, in order.
     persisting: VecDeque<Arc<Update>>,
-    /// What a follower's reads show, by key, and how many entries of its log that includes. Unused by a leader.
-    shown: Vec<KeyState>,
-    shown_upto: u32,
+    /// A follower's visible state, by key, and how many entries of its log that includes. Unused by a leader.
+    visible: Vec<KeyState>,
+    applied: u32,
     peers: Vec<Peer>,
-    /// The last question that it asked.
-    asked: i64,
-    /// Whether it has restarted, and does not know yet which of its own updates it has lost.
+    /// The nonce of the last resync request.
+    last_nonce: i64,
+    /// Whether this replica has restarted, and does not know yet which of its own updates it has lost.
     rejoining: bool,
+    /// The time and the counter of the last timestamp that this leader assigned.
     last_stamp: (LocalTime, u32),
     /// Only if conflicting writes are refused. Then this does all the work.
     certified: Option<Box<Certified>>,
@@ -94,24 +94,24 @@ pub struct MultiLeader {
     details: Vec<DetailKind>,
 }
 
-/// What it sets timers for.
+/// The timers of a [`MultiLeader`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Timer {
     /// A peer has not acknowledged what it was sent, or not answered.
     Resend(NodeId),
-    /// A follower shows its log up to this index.
-    Show(u32),
-    /// A leader that has started again has waited for its peers for long enough.
+    /// A follower applies its log up to this index.
+    Apply(u32),
+    /// A restarted leader stops waiting for its peers.
     Rejoin,
     /// A timer of the log that orders all writes.
     Log(single_leader::Timer),
-    /// No member has given this operation a place in the order in time. With causal delivery: it has waited for too long.
+    /// The sequencer has not answered in time. With causal delivery: a write has waited too long for its dependencies.
     Certify(OpId),
     /// If members relay messages: the next keepalives are due.
     Keepalive,
 }
 
-/// Tells a client that its write is done.
+/// Acknowledges a write to its client.
 fn acknowledge_write(
     node: NodeId,
     op: OpId,
@@ -142,24 +142,24 @@ impl Replica for MultiLeader {
         MultiLeader {
             id,
             leader,
-            life: Incarnation::FIRST,
-            taken: Counts::default(),
+            incarnation: Incarnation::FIRST,
+            accepted: Counts::default(),
             persisting: VecDeque::new(),
-            shown: if id == leader {
+            visible: if id == leader {
                 Vec::new()
             } else {
                 store.keys.clone()
             },
-            shown_upto: 0,
+            applied: 0,
             store,
             peers: peers_of(id, structure),
-            asked: Incarnation::FIRST,
+            last_nonce: Incarnation::FIRST,
             rejoining: false,
             last_stamp: (LocalTime(i64::MIN), 0),
             causal: None,
             details: Vec::new(),
             certified: structure.has_one_log().then(|| {
-                let order = OneOrder::new(id, structure);
+                let order = TotalOrder::new(id, structure);
                 Box::new(Certified::new(id, order))
             }),
         }
@@ -168,20 +168,20 @@ impl Replica for MultiLeader {
     fn recover(id: NodeId, structure: &Structure, settings: &Settings, disk: &Store) -> Self {
         let new = MultiLeader::new(id, structure);
         if let Some(logs) = &disk.order {
-            let order = OneOrder::recover(id, structure, settings, logs);
+            let order = TotalOrder::recover(id, structure, settings, logs);
             let certified = Some(Box::new(Certified::new(id, order)));
             return MultiLeader { certified, ..new };
         }
         MultiLeader {
             store: disk.clone(),
-            taken: disk.counts.clone(),
-            shown: if new.leads() {
+            accepted: disk.counts.clone(),
+            visible: if new.leads() {
                 Vec::new()
             } else {
                 disk.keys.clone()
             },
-            shown_upto: disk.log.len() as u32,
-            peers: new.peers.into_iter().map(Peer::forgotten).collect(),
+            applied: disk.log.len() as u32,
+            peers: new.peers.into_iter().map(Peer::after_own_restart).collect(),
             rejoining: true,
             ..new
         }
@@ -192,18 +192,18 @@ impl Replica for MultiLeader {
             return certified.on_start(ctx);
         }
         if ctx.settings.options.causal_delivery {
-            self.causal = Some(Box::new(CausalDelivery::of(&self.store.log)));
+            self.causal = Some(Box::new(CausalDelivery::from_log(&self.store.log)));
         }
         if !self.rejoining {
             return;
         }
-        // The clock covers a lost disk, and the disk covers a clock that was set back.
-        self.life = ctx.now.0.max(self.store.life.saturating_add(1));
-        self.asked = self.life;
-        ctx.persist(DiskChange::Life(self.life));
+        // The clock makes the number grow even after a lost disk, and the disk even after the clock was set back.
+        self.incarnation = ctx.now.0.max(self.store.incarnation.saturating_add(1));
+        self.last_nonce = self.incarnation;
+        ctx.persist(DiskChange::Incarnation(self.incarnation));
         ctx.set_timer(Timer::Rejoin, 2 * ctx.settings.resend_us);
         for peer in 0..self.peers.len() {
-            self.ask(peer, ctx);
+            self.begin_resync(peer, ctx);
         }
     }
 
@@ -214,16 +214,14 @@ impl Replica for MultiLeader {
         let Some(peer) = self.peers.iter().position(|peer| peer.id == from) else {
             return;
         };
-        let is_new = self.peers[peer].observe_incarnation(message.life);
+        let has_restarted = self.peers[peer].observe_incarnation(message.incarnation);
         match message.body {
-            Body::Replicate { updates, question } => {
+            Body::Replicate { updates, nonce } => {
                 self.peers[peer].record_sent(&updates);
-                self.take_updates(from, message.topic, updates, question, ctx);
+                self.accept_updates(from, message.topic, updates, nonce, ctx);
             }
-            Body::Replicated {
-                counts, answers, ..
-            } if !is_new => {
-                self.on_peer_counts(peer, &counts, answers, ctx);
+            Body::Replicated { counts, nonce, .. } if !has_restarted => {
+                self.on_peer_counts(peer, &counts, nonce, ctx);
             }
             Body::Replicated { .. }
             | Body::Log(_)
@@ -232,8 +230,8 @@ impl Replica for MultiLeader {
             | Body::Keepalive
             | Body::Relayed { .. } => {}
         }
-        if is_new {
-            self.ask(peer, ctx);
+        if has_restarted {
+            self.begin_resync(peer, ctx);
         }
     }
 
@@ -264,12 +262,12 @@ impl Replica for MultiLeader {
                 if !self.leads() {
                     self.reply_not_leader(op, partition, Some(self.leader), ctx);
                 } else if let Some(certified) = &mut self.certified {
-                    certified.take(op, Some((write, key, change)), KeySet::default(), ctx);
+                    certified.on_request(op, Some((write, key, change)), KeySet::default(), ctx);
                 } else if self.may_lack_own_updates() {
                     self.reply_not_leader(op, partition, None, ctx);
                 } else {
                     let past = past.to_vec();
-                    self.write_in_turn(
+                    self.write_or_park(
                         ClientWrite {
                             op,
                             write,
@@ -288,7 +286,7 @@ impl Replica for MultiLeader {
                 partition,
                 ..
             } => match &mut self.certified {
-                Some(certified) => certified.take(op, None, keys, ctx),
+                Some(certified) => certified.on_request(op, None, keys, ctx),
                 None => self.read(op, partition, keys, ctx),
             },
             Request::Ask { client, number } => ctx.reply(
@@ -318,7 +316,7 @@ impl Replica for MultiLeader {
                     self.retransmit(peer, ctx);
                 }
             }
-            Timer::Show(upto) => self.show(upto),
+            Timer::Apply(upto) => self.apply_up_to(upto),
             Timer::Rejoin => self.rejoining = false,
             Timer::Certify(op) => self.causal.iter_mut().for_each(|causal| causal.give_up(op)),
             Timer::Log(_) | Timer::Keepalive => {}
@@ -328,7 +326,7 @@ impl Replica for MultiLeader {
     fn applying(timer: Timer) -> Option<(PartitionId, u32)> {
         match timer {
             Timer::Log(timer) => SingleLeader::applying(timer),
-            Timer::Show(upto) => Some((PartitionId(0), upto)),
+            Timer::Apply(upto) => Some((PartitionId(0), upto)),
             _ => None,
         }
     }
@@ -342,15 +340,15 @@ impl Replica for MultiLeader {
     }
 
     fn on_persisted(&mut self, change: DiskChange, ctx: &mut Ctx<'_, Self>) {
-        let (updates, then) = match change {
+        let (updates, reply) = match change {
             DiskChange::Log(change) => {
                 if let Some(certified) = &mut self.certified {
                     certified.on_persisted(change, ctx);
                 }
                 return;
             }
-            DiskChange::Life(life) => return self.store.life = life,
-            DiskChange::Updates { updates, then } => (updates, then),
+            DiskChange::Incarnation(incarnation) => return self.store.incarnation = incarnation,
+            DiskChange::Updates { updates, reply } => (updates, reply),
         };
         for update in &updates {
             let oldest = self.persisting.pop_front();
@@ -360,24 +358,17 @@ impl Replica for MultiLeader {
             );
             self.on_update_persisted(update, ctx);
         }
-        match (then, updates.last()) {
-            (PendingAnswer::Acknowledge(op), Some(update)) => self.acknowledge(op, update, ctx),
-            (
-                PendingAnswer::Answer {
-                    to,
-                    topic,
-                    question,
-                },
-                last,
-            ) => {
-                self.answer(to, topic, question, last.map(|update| update.write), ctx);
+        match (reply, updates.last()) {
+            (PendingReply::ToClient(op), Some(update)) => self.acknowledge(op, update, ctx),
+            (PendingReply::ToPeer { to, topic, nonce }, last) => {
+                self.acknowledge_to_peer(to, topic, nonce, last.map(|update| update.write), ctx);
             }
-            (PendingAnswer::Acknowledge(_), None) => {}
+            (PendingReply::ToClient(_), None) => {}
         }
         for peer in 0..self.peers.len() {
             self.replicate_to(peer, ctx);
         }
-        self.take_parked(ctx);
+        self.resume_parked_writes(ctx);
     }
 
     fn take_details(&mut self) -> Vec<DetailKind> {
@@ -389,10 +380,7 @@ impl Replica for MultiLeader {
             return certified.assert_invariants();
         }
         let length = self.store.log.len() as u32;
-        debug_assert!(
-            self.shown_upto <= length,
-            "it shows only what is on its disk"
-        );
+        debug_assert!(self.applied <= length, "it shows only what is on its disk");
         self.peers
             .iter()
             .for_each(|peer| peer.assert_invariants(length));
@@ -403,8 +391,9 @@ impl Replica for MultiLeader {
             return certified.view(self.leads());
         }
         let keys = self.keys();
-        let held =
-            |(id, key): (u8, &KeyState)| key.held_over(settings.options.first_value(KeyId(id)))[0];
+        let held = |(id, key): (u8, &KeyState)| {
+            key.held_with_initial(settings.options.first_value(KeyId(id)))[0]
+        };
         let siblings = |(i, key): (usize, &KeyState)| {
             let rest: Vec<Held> = key.held().into_iter().skip(1).collect();
             rest.into_iter().map(move |held| (KeyId(i as u8), held))
@@ -441,12 +430,12 @@ impl MultiLeader {
         self.id == self.leader
     }
 
-    /// What reads show, by key.
+    /// The visible state, by key.
     fn keys(&self) -> &[KeyState] {
         if self.leads() {
             &self.store.keys
         } else {
-            &self.shown
+            &self.visible
         }
     }
 
@@ -474,24 +463,18 @@ impl MultiLeader {
     /// Whether peers may have updates of its own that it has lost. A new write might then reuse the dot of a lost
     /// one.
     fn may_lack_own_updates(&mut self) -> bool {
-        let is_back = |peer: &Peer| {
-            let mut own = peer.has_of(self.id);
+        let is_resynced = |peer: &Peer| {
+            let mut own_streams = peer.counts_from(self.id);
             peer.pending_nonce().is_none()
-                && own.all(|(stream, count)| self.taken.get(stream) >= count)
+                && own_streams.all(|(stream, count)| self.accepted.get(stream) >= count)
         };
-        self.rejoining = self.rejoining && !self.peers.iter().all(is_back);
+        self.rejoining = self.rejoining && !self.peers.iter().all(is_resynced);
         self.rejoining
     }
 
-    fn write(
-        &mut self,
-        op: OpId,
-        write: WriteId,
-        key: KeyId,
-        edit: Edit,
-        terms: &Terms,
-        ctx: &mut Ctx<'_, Self>,
-    ) {
+    fn write(&mut self, request: &ClientWrite, ctx: &mut Ctx<'_, Self>) {
+        let (op, write, key, edit) = (request.op, request.write, request.key, request.change);
+        let terms = &request.terms;
         debug_assert!(
             self.leads() && !self.rejoining,
             "only a leader that has rejoined takes writes"
@@ -499,28 +482,28 @@ impl MultiLeader {
         let conflicts = ctx.structure.conflicts;
         // Updates on their way to the disk count too. Otherwise one of two quick additions would be lost.
         let mut before = self.store.keys[usize::from(key.0)].clone();
-        let on_its_way = self.persisting.iter().filter(|update| update.key == key);
-        on_its_way.for_each(|update| {
+        let in_flight = self.persisting.iter().filter(|update| update.key == key);
+        in_flight.for_each(|update| {
             before.take(update, conflicts);
         });
         let held = ctx.settings.options.or_first(key, before.first());
         // Siblings: what the client has seen. Otherwise a leader edits what it has.
         let seen = match conflicts {
             Conflicts::Siblings => terms.context(),
-            _ => before.taken,
+            _ => before.applied,
         };
-        let me = usize::from(self.id.0);
-        // Others may have seen writes that it has lost.
-        let last = before.taken.0[me]
-            .max(before.seen.0[me])
-            .max(terms.context().0[me]);
+        let own_index = usize::from(self.id.0);
+        // Others may have seen writes that this leader has lost.
+        let last_counter = before.applied.0[own_index]
+            .max(before.seen.0[own_index])
+            .max(terms.context().0[own_index]);
         let dot = Dot {
             node: self.id,
-            counter: last.saturating_add(1),
+            counter: last_counter.saturating_add(1),
         };
         let clock = self.causal.as_ref().map(|causal| causal.clock);
         let payload = match (conflicts, edit) {
-            (Conflicts::Merge, Edit::Add(by)) => Payload::Add(by),
+            (Conflicts::Merge, Edit::Add(amount)) => Payload::Add(amount),
             (Conflicts::Merge, Edit::Insert(item)) => Payload::Insert(item),
             (Conflicts::Merge, Edit::Remove(item)) => Payload::Remove(item),
             (Conflicts::Siblings, _) => {
@@ -528,7 +511,9 @@ impl MultiLeader {
                 let version = Some(Version::Dotted { dot, seen });
                 let siblings = before.held().into_iter();
                 let replaced = siblings.filter(|sibling| covers(version, sibling.version));
-                let value = replaced.fold(held.value, |all, one| all.merged_with(one.value));
+                let value = replaced.fold(held.value, |merged, sibling| {
+                    merged.merged_with(sibling.value)
+                });
                 Payload::Put(edit.applied_to(value))
             }
             _ => Payload::Put(edit.applied_to(held.value)),
@@ -542,7 +527,7 @@ impl MultiLeader {
                 versions::hashed_revision(held, value, self.id)
             }
             (Conflicts::LastWriteWins, _) | (Conflicts::Merge, Payload::Put(_)) => {
-                self.stamp(match (clock, held.version) {
+                self.next_timestamp(match (clock, held.version) {
                     // As with a Lamport clock, a write is later than the one that it replaces, whatever the clocks say.
                     (Some(_), Some(Version::Stamp { at_us, .. })) => {
                         ctx.now.max(LocalTime(at_us.saturating_add(1)))
@@ -562,17 +547,17 @@ impl MultiLeader {
         };
         let (dot, seen) = match (clock, version) {
             (None, _) => (dot, seen),
-            // The version has what its writer had seen of the key.
+            // A dotted version carries its own per-key context, so `seen` is free for the vector clock.
             (Some(clock), Version::Dotted { .. }) => (dot, clock),
-            (Some(clock), _) => (causal::tick(self.id, &clock), clock),
+            (Some(clock), _) => (causal::next_dot(self.id, &clock), clock),
         };
         let stream = Incarnation {
             origin: self.id,
-            life: self.life,
+            life: self.incarnation,
         };
         let update = Arc::new(Update {
             stream,
-            number: self.taken.get(stream) + 1,
+            number: self.accepted.get(stream) + 1,
             key,
             dot,
             seen,
@@ -581,18 +566,14 @@ impl MultiLeader {
             op,
             write,
         });
-        self.taken.take(&update);
+        self.accepted.accept_next(&update);
         self.causal
             .iter_mut()
             .for_each(|causal| causal.count(&update));
-        self.persist(
-            Batch::from_iter([update]),
-            PendingAnswer::Acknowledge(op),
-            ctx,
-        );
+        self.persist(Batch::from_iter([update]), PendingReply::ToClient(op), ctx);
     }
 
-    fn stamp(&mut self, now: LocalTime) -> Version {
+    fn next_timestamp(&mut self, now: LocalTime) -> Version {
         let (last, counter) = self.last_stamp;
         self.last_stamp = (now, if now > last { 0 } else { counter + 1 });
         Version::Stamp {
@@ -620,7 +601,7 @@ impl MultiLeader {
         let mut items = Items::new();
         for key in keys.iter() {
             let first = ctx.settings.options.first_value(key);
-            for held in self.keys()[usize::from(key.0)].held_over(first) {
+            for held in self.keys()[usize::from(key.0)].held_with_initial(first) {
                 items.push((key, self.id, held));
                 ctx.note(Kind::Served {
                     node: self.id,
@@ -643,170 +624,171 @@ impl MultiLeader {
     }
 }
 
-/// How updates arrive, get to the disk, and are sent on.
+/// Receiving, persisting and forwarding updates.
 impl MultiLeader {
-    /// Takes each update that is the next one of its stream. Ignores updates that it already has, or that come after
-    /// a gap.
-    fn take_updates(
+    /// Accepts each update that is the next one of its stream. Ignores duplicates, and updates that come after a gap.
+    fn accept_updates(
         &mut self,
         from: NodeId,
         topic: Topic,
         updates: Batch,
-        question: Option<i64>,
+        nonce: Option<i64>,
         ctx: &mut Ctx<'_, Self>,
     ) {
-        let passes = defect::is(ctx.structure, Defect::GapPassed);
-        let next: Batch = match self.causal {
-            Some(_) => self.take_or_hold_back(from, topic, updates),
+        let accepts_gaps = defect::is_active(ctx.structure, Defect::GapPassed);
+        let accepted: Batch = match self.causal {
+            Some(_) => self.accept_or_hold_back(from, topic, updates),
             None => updates
                 .into_iter()
-                .filter(|update| self.taken.take(update) || passes && self.taken.jump_to(update))
+                .filter(|update| {
+                    self.accepted.accept_next(update)
+                        || accepts_gaps && self.accepted.jump_to(update)
+                })
                 .collect(),
         };
-        if next.is_empty() {
-            self.answer(from, topic, question, None, ctx);
+        if accepted.is_empty() {
+            self.acknowledge_to_peer(from, topic, nonce, None, ctx);
         } else {
-            let then = PendingAnswer::Answer {
+            let reply = PendingReply::ToPeer {
                 to: from,
                 topic,
-                question,
+                nonce,
             };
-            self.persist(next, then, ctx);
-            self.take_held_back(ctx);
+            self.persist(accepted, reply, ctx);
+            self.accept_held_back(ctx);
         }
     }
 
-    fn persist(&mut self, updates: Batch, then: PendingAnswer, ctx: &mut Ctx<'_, Self>) {
+    fn persist(&mut self, updates: Batch, reply: PendingReply, ctx: &mut Ctx<'_, Self>) {
         self.persisting.extend(updates.iter().cloned());
-        ctx.persist(DiskChange::Updates { updates, then });
+        ctx.persist(DiskChange::Updates { updates, reply });
     }
 
-    /// An update is on its disk.
     fn on_update_persisted(&mut self, update: &Arc<Update>, ctx: &mut Ctx<'_, Self>) {
         let (node, key, write) = (self.id, update.key, update.write);
-        let shown = |store: &Store| store.keys[usize::from(key.0)].winner().cloned();
-        let before = shown(&self.store);
+        let winner = |store: &Store| store.keys[usize::from(key.0)].winner().cloned();
+        let before = winner(&self.store);
         debug_assert!(
             update.number == self.store.counts.get(update.stream) + 1
-                || defect::is(ctx.structure, Defect::GapPassed),
+                || defect::is_active(ctx.structure, Defect::GapPassed),
             "a disk has each leader's updates once, and without gaps"
         );
-        let taken = self.store.take(update);
+        let effect = self.store.append(update);
         if let Some(causal) = &mut self.causal {
-            self.details.push(causal.keep(node, update));
+            self.details.push(causal.on_persisted(node, update));
         }
         ctx.note(Kind::Stored {
             node,
             key,
             version: update.version,
             write,
-            newest: taken.newest,
+            newest: effect.is_current,
         });
-        // A deletion removes the value that had won, and one that had lost takes its place.
-        if let Some(back) = shown(&self.store)
+        // If a deletion has removed the winning revision, one that had lost takes its place.
+        if let Some(restored) = winner(&self.store)
             && update.version.revision_hash().is_some()
-            && !taken.newest
-            && before.is_some_and(|before| before.write != back.write)
+            && !effect.is_current
+            && before.is_some_and(|before| before.write != restored.write)
         {
             ctx.note(Kind::Stored {
                 node,
                 key,
-                version: back.version,
-                write: back.write,
+                version: restored.version,
+                write: restored.write,
                 newest: true,
             });
         }
         if !self.leads() {
-            let waits_us = ctx.unapplied_us((self.leader, node, PartitionId(0)));
-            ctx.set_timer(Timer::Show(self.store.log.len() as u32), waits_us);
+            let delay_us = ctx.unapplied_us((self.leader, node, PartitionId(0)));
+            ctx.set_timer(Timer::Apply(self.store.log.len() as u32), delay_us);
             return;
         }
         // Only leaders report conflicts, since their followers come to the same result.
-        for (there, kept) in taken.conflicts {
+        for (existing, kept) in effect.conflicts {
             ctx.note(Kind::Conflict {
                 node,
                 key,
-                there,
+                there: existing,
                 came: write,
                 kept,
             });
         }
     }
 
-    /// A follower shows its log up to this index.
-    fn show(&mut self, upto: u32) {
-        for place in self.shown_upto..upto {
-            let update = &self.store.log[place as usize];
-            self.shown[usize::from(update.key.0)].take(update, self.store.conflicts);
+    /// Makes a follower's log visible up to this index.
+    fn apply_up_to(&mut self, upto: u32) {
+        for index in self.applied..upto {
+            let update = &self.store.log[index as usize];
+            self.visible[usize::from(update.key.0)].take(update, self.store.conflicts);
             let (node, write) = (self.id, update.write);
             self.details.push(DetailKind::Shown { node, write });
         }
-        self.shown_upto = self.shown_upto.max(upto);
+        self.applied = self.applied.max(upto);
     }
 
-    fn answer(
+    fn acknowledge_to_peer(
         &self,
         to: NodeId,
         topic: Topic,
-        answers: Option<i64>,
+        nonce: Option<i64>,
         write: Option<WriteId>,
         ctx: &mut Ctx<'_, Self>,
     ) {
         let counts = self.store.counts.clone();
         let body = Body::Replicated {
             counts,
-            answers,
+            nonce,
             write,
         };
         self.send(to, topic, body, ctx);
     }
 
-    /// A peer has said what it has.
+    /// Handles a peer's acknowledgement, or its answer to a resync request.
     fn on_peer_counts(
         &mut self,
         peer: usize,
         counts: &Counts,
-        answers: Option<i64>,
+        nonce: Option<i64>,
         ctx: &mut Ctx<'_, Self>,
     ) {
-        let known = &mut self.peers[peer];
-        if !answers.is_some_and(|question| known.finish_resync(question, counts)) {
-            known.record_ack(counts);
+        let state = &mut self.peers[peer];
+        if !nonce.is_some_and(|nonce| state.finish_resync(nonce, counts)) {
+            state.record_ack(counts);
         }
-        let progress = known.settle(self.id, &self.store.log);
+        let made_progress = state.recount_in_flight(self.id, &self.store.log);
         self.replicate_to(peer, ctx);
-        let known = &self.peers[peer];
-        if known.pending_nonce().is_some() {
+        let state = &self.peers[peer];
+        if state.pending_nonce().is_some() {
             return;
         }
-        if known.in_flight == 0 {
-            ctx.cancel_timer(Timer::Resend(known.id));
-        } else if progress {
-            self.set_resend_timer(known.id, ctx);
+        if state.in_flight == 0 {
+            ctx.cancel_timer(Timer::Resend(state.id));
+        } else if made_progress {
+            self.set_resend_timer(state.id, ctx);
         }
     }
 
     /// Sets the timer after which unacknowledged updates are sent again. The wait begins when the last of them has
     /// left.
     fn set_resend_timer(&self, peer: NodeId, ctx: &mut Ctx<'_, Self>) {
-        let patience_us = ctx.patience_us((self.id, peer, PartitionId(0)));
-        ctx.set_timer(Timer::Resend(peer), patience_us);
+        let timeout_us = ctx.patience_us((self.id, peer, PartitionId(0)));
+        ctx.set_timer(Timer::Resend(peer), timeout_us);
     }
 
     /// Sends a peer the updates that it lacks and has not been sent yet.
     fn replicate_to(&mut self, peer: usize, ctx: &mut Ctx<'_, Self>) {
         loop {
-            let known = &mut self.peers[peer];
-            let idle = known.in_flight == 0;
-            let mut updates = known.batch(self.id, &self.store.log);
-            let (to, attempt) = (known.id, known.attempt);
+            let state = &mut self.peers[peer];
+            let was_idle = state.in_flight == 0;
+            let mut updates = state.next_batch(self.id, &self.store.log);
+            let (to, attempt) = (state.id, state.attempt);
             let Some(first) = updates.first().map(|update| update.op) else {
                 return;
             };
-            if idle {
+            if was_idle {
                 self.set_resend_timer(to, ctx);
             }
-            if defect::is(ctx.structure, Defect::PassedOnLate) && attempt.is_multiple_of(2) {
+            if defect::is_active(ctx.structure, Defect::PassedOnLate) && attempt.is_multiple_of(2) {
                 updates.retain(|update| update.stream.origin == self.id);
             }
             let topic = Topic {
@@ -815,47 +797,54 @@ impl MultiLeader {
             };
             let body = Body::Replicate {
                 updates,
-                question: None,
+                nonce: None,
             };
             self.send(to, topic, body, ctx);
         }
     }
 
-    /// Asks a peer what it has. The message also tells the peer of this replica's new life.
-    fn ask(&mut self, peer: usize, ctx: &mut Ctx<'_, Self>) {
-        self.asked = self.asked.wrapping_add(1);
-        self.peers[peer].begin_resync(self.asked);
-        self.repeat_question(peer, self.asked, ctx);
+    /// Asks a peer what it has. The message also tells the peer of this replica's new incarnation.
+    fn begin_resync(&mut self, peer: usize, ctx: &mut Ctx<'_, Self>) {
+        self.last_nonce = self.last_nonce.wrapping_add(1);
+        self.peers[peer].begin_resync(self.last_nonce);
+        self.send_resync_request(peer, self.last_nonce, ctx);
     }
 
-    fn repeat_question(&mut self, peer: usize, question: i64, ctx: &mut Ctx<'_, Self>) {
+    fn send_resync_request(&mut self, peer: usize, nonce: i64, ctx: &mut Ctx<'_, Self>) {
         let (to, attempt) = (self.peers[peer].id, self.peers[peer].attempt);
         self.set_resend_timer(to, ctx);
         let topic = Topic {
             attempt,
-            ..Topic::counted(question as u32, PartitionId(0))
+            ..Topic::counted(nonce as u32, PartitionId(0))
         };
         let body = Body::Replicate {
             updates: Batch::new(),
-            question: Some(question),
+            nonce: Some(nonce),
         };
         self.send(to, topic, body, ctx);
     }
 
     fn retransmit(&mut self, peer: usize, ctx: &mut Ctx<'_, Self>) {
-        let known = &mut self.peers[peer];
-        if let Some(question) = known.pending_nonce() {
-            known.attempt += 1;
-            self.repeat_question(peer, question, ctx);
-        } else if known.in_flight > 0 {
-            known.attempt += 1;
-            known.start_over();
+        let state = &mut self.peers[peer];
+        if let Some(nonce) = state.pending_nonce() {
+            state.attempt += 1;
+            self.send_resync_request(peer, nonce, ctx);
+        } else if state.in_flight > 0 {
+            state.attempt += 1;
+            state.rewind();
             self.replicate_to(peer, ctx);
         }
     }
 
     fn send(&self, to: NodeId, topic: Topic, body: Body, ctx: &mut Ctx<'_, Self>) {
-        let life = self.life;
-        ctx.send(to, Envelope { life, topic, body });
+        let incarnation = self.incarnation;
+        ctx.send(
+            to,
+            Envelope {
+                incarnation,
+                topic,
+                body,
+            },
+        );
     }
 }

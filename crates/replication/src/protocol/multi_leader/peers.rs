@@ -7,7 +7,7 @@ use crate::protocol::multi_leader::wire::{Batch, Counts, Incarnation, Update};
 use crate::scenario::{Structure, Topology};
 
 /// How many updates are sent at once.
-const BATCH: usize = 64;
+const BATCH_MAX: usize = 64;
 /// How many updates may be unacknowledged, so that a slow peer does not fill the network.
 const WINDOW: u32 = 256;
 
@@ -22,11 +22,11 @@ pub(crate) struct Peer {
     /// The peer's id.
     pub id: NodeId,
     link: Link,
-    /// Its last known incarnation. `None` if this replica itself has just started.
+    /// The peer's last known incarnation. `None` if this replica itself has just started.
     incarnation: Option<i64>,
     /// The nonce of the pending resync request.
     nonce: Option<i64>,
-    /// What it has, as far as is known.
+    /// The updates that the peer is known to have.
     acked: Counts,
     /// The index in this replica's log up to which the peer has everything that it should get.
     base: u32,
@@ -34,7 +34,7 @@ pub(crate) struct Peer {
     next: u32,
     /// How many updates are on their way.
     pub in_flight: u32,
-    /// How often it has been sent something again.
+    /// The number of retransmissions.
     pub attempt: u32,
 }
 
@@ -43,10 +43,10 @@ pub(crate) struct Peer {
 enum Link {
     /// Everything.
     All,
-    /// Those that the sender took itself, and those that the peer took and has lost.
+    /// Updates that originated at the sender, and the peer's own ones, if it has lost them.
     Own,
-    /// Those that the peer took and has lost.
-    Back,
+    /// Only the peer's own updates, if it has lost them.
+    LostOnly,
 }
 
 /// A replica's peers, in order.
@@ -67,26 +67,29 @@ pub(crate) fn peers_of(id: NodeId, structure: &Structure) -> Vec<Peer> {
     structure.replicas().filter_map(peer).collect()
 }
 
+/// What `from` sends to `to` in this topology. `None` if they are not peers.
 fn link(from: NodeId, to: NodeId, structure: &Structure) -> Option<Link> {
-    let [here, there] = [from, to].map(|node| structure.region_of(Place::Node(node)));
-    let [leads, led] =
-        [(from, here), (to, there)].map(|(node, region)| structure.leader_of(region) == node);
-    if here == there {
-        return (leads != led).then_some(Link::All);
+    let [from_region, to_region] = [from, to].map(|node| structure.region_of(Place::Node(node)));
+    let [sender_leads, receiver_leads] = [(from, from_region), (to, to_region)]
+        .map(|(node, region)| structure.leader_of(region) == node);
+    if from_region == to_region {
+        return (sender_leads != receiver_leads).then_some(Link::All);
     }
-    let after = |region: RegionId| RegionId((region.0 + 1) % structure.regions);
-    let between_leaders = match structure.topology {
+    if !(sender_leads && receiver_leads) {
+        return None;
+    }
+    let next_in_ring = |region: RegionId| RegionId((region.0 + 1) % structure.regions);
+    match structure.topology {
         Topology::AllToAll => Some(Link::Own),
-        Topology::Ring if after(here) == there => Some(Link::All),
-        Topology::Ring => (after(there) == here).then_some(Link::Back),
-        Topology::Star => (here.0 == 0 || there.0 == 0).then_some(Link::All),
-    };
-    between_leaders.filter(|_| leads && led)
+        Topology::Ring if next_in_ring(from_region) == to_region => Some(Link::All),
+        Topology::Ring => (next_in_ring(to_region) == from_region).then_some(Link::LostOnly),
+        Topology::Star => (from_region.0 == 0 || to_region.0 == 0).then_some(Link::All),
+    }
 }
 
 impl Peer {
     /// The state after this replica has restarted: it knows nothing about the other one.
-    pub fn forgotten(self) -> Self {
+    pub fn after_own_restart(self) -> Self {
         Peer {
             incarnation: None,
             ..self
@@ -129,44 +132,44 @@ impl Peer {
 
     /// Returns whether a reply has the pending nonce. If so, its counts replace the known ones, which may be too high.
     pub(crate) fn finish_resync(&mut self, nonce: i64, counts: &Counts) -> bool {
-        let open = self.nonce == Some(nonce);
-        if open {
+        let is_pending = self.nonce == Some(nonce);
+        if is_pending {
             self.nonce = None;
             self.acked = counts.clone();
             (self.base, self.next, self.in_flight) = (0, 0, 0);
         }
-        open
+        is_pending
     }
 
-    /// How many of a leader's own updates it has, by stream.
-    pub(crate) fn has_of(&self, origin: NodeId) -> impl Iterator<Item = (Incarnation, u32)> {
-        self.acked.of(origin)
+    /// How many of a leader's updates the peer has, by stream.
+    pub(crate) fn counts_from(&self, origin: NodeId) -> impl Iterator<Item = (Incarnation, u32)> {
+        self.acked.streams_of(origin)
     }
 
     /// Whether the peer should get an update, and lacks it.
-    fn lacks(&self, update: &Update, me: NodeId) -> bool {
+    fn lacks(&self, update: &Update, sender: NodeId) -> bool {
         let origin = update.stream.origin;
-        // Updates that the peer took in this incarnation are on its disk.
-        let took_it = origin == self.id && self.incarnation == Some(update.stream.life);
-        let gets_it = match self.link {
+        // Updates that the peer created in its current incarnation are on its disk.
+        let is_peers_own = origin == self.id && self.incarnation == Some(update.stream.life);
+        let is_for_peer = match self.link {
             Link::All => true,
-            Link::Own => origin == me || origin == self.id,
-            Link::Back => origin == self.id,
+            Link::Own => origin == sender || origin == self.id,
+            Link::LostOnly => origin == self.id,
         };
-        gets_it && !took_it && !self.acked.has(update)
+        is_for_peer && !is_peers_own && !self.acked.has(update)
     }
 
     /// The next updates to send, if any may be sent.
-    pub fn batch(&mut self, me: NodeId, log: &[Arc<Update>]) -> Batch {
+    pub fn next_batch(&mut self, sender: NodeId, log: &[Arc<Update>]) -> Batch {
         let mut batch = Batch::new();
-        let room = WINDOW.saturating_sub(self.in_flight).min(BATCH as u32) as usize;
+        let max_len = WINDOW.saturating_sub(self.in_flight).min(BATCH_MAX as u32) as usize;
         if self.nonce.is_some() {
             return batch;
         }
-        while batch.len() < room
+        while batch.len() < max_len
             && let Some(update) = log.get(self.next as usize)
         {
-            if self.lacks(update, me) {
+            if self.lacks(update, sender) {
                 batch.push(Arc::clone(update));
             }
             self.next += 1;
@@ -176,19 +179,22 @@ impl Peer {
     }
 
     /// Recounts the updates on their way, after the peer has said what it has. Returns whether there are fewer now.
-    pub fn settle(&mut self, me: NodeId, log: &[Arc<Update>]) -> bool {
+    pub fn recount_in_flight(&mut self, sender: NodeId, log: &[Arc<Update>]) -> bool {
         let before = self.in_flight;
         let sent = &log[self.base as usize..self.next as usize];
-        let settled = sent
+        let acked_prefix = sent
             .iter()
-            .take_while(|update| !self.lacks(update, me))
+            .take_while(|update| !self.lacks(update, sender))
             .count();
-        let open = sent.iter().filter(|update| self.lacks(update, me)).count();
-        (self.base, self.in_flight) = (self.base + settled as u32, open as u32);
+        let unacked = sent
+            .iter()
+            .filter(|update| self.lacks(update, sender))
+            .count();
+        (self.base, self.in_flight) = (self.base + acked_prefix as u32, unacked as u32);
         self.in_flight < before
     }
 
-    /// `length` is that of this replica's log.
+    /// `length` is the length of this replica's log.
     pub(super) fn assert_invariants(&self, length: u32) {
         debug_assert!(
             self.base + self.in_flight <= self.next && self.next <= length,
@@ -196,8 +202,8 @@ impl Peer {
         );
     }
 
-    /// Makes sure that everything on its way is sent again.
-    pub(crate) fn start_over(&mut self) {
+    /// Rewinds, so that all updates in flight are sent again.
+    pub(crate) fn rewind(&mut self) {
         (self.next, self.in_flight) = (self.base, 0);
     }
 }

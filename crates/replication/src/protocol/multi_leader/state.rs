@@ -1,7 +1,10 @@
-//! What a key holds, and how conflicts between writes are resolved.
+//! The state of one key under multi-leader replication, and how conflicts between writes are resolved.
 //!
-//! A key's state depends only on which updates it has taken, never on their order. That is why replicas converge,
-//! whatever the topology, the delays and the crashes. The one exception is "the last to arrive wins".
+//! A *dot* identifies a write, and the write's *context* is the version vector of the dots that its writer had seen. Two writes
+//! conflict if neither context covers the other's dot.
+//!
+//! A key's state depends only on which updates were applied, never on their order. That is why replicas converge, whatever the
+//! topology, the delays and the crashes. The one exception is "the last to arrive wins".
 //!
 //! - Last write wins, highest version wins: the write with the highest version stays. If clocks are skewed, a writer
 //!   may have seen a write with a higher version than its own. There is no conflict then, but its later write is
@@ -24,14 +27,14 @@ use crate::protocol::multi_leader::wire::{Payload, Update};
 use crate::scenario::Conflicts;
 use crate::trace::Kept;
 
-/// What a key holds.
+/// The state of one key at one replica.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct KeyState {
-    /// The writes that were taken.
-    pub taken: Vector,
-    /// What their writers had seen.
+    /// The dots of all applied writes.
+    pub applied: Vector,
+    /// The union of those writes' contexts.
     pub seen: Vector,
-    /// The winner, or all writes that no other writer had seen, in order.
+    /// The winning write, or else all concurrent writes (those that no other writer had seen), in display order.
     heads: SmallVec<Arc<Update>, 1>,
     /// Edit wins: all writes that no other writer had seen. The winner is one of them.
     leaves: Vec<Arc<Update>>,
@@ -50,7 +53,7 @@ enum Merged {
     Set(Vec<Item>),
 }
 
-/// An item that is or was in a set.
+/// An item that is or was in an observed-remove set.
 #[derive(Clone, Debug, PartialEq)]
 struct Item {
     id: ItemId,
@@ -58,75 +61,71 @@ struct Item {
     inserted: Vector,
     /// The insertions that removals have cancelled.
     removed: Vector,
-    /// Whether it was ever removed. Every removal has seen the key's first value.
+    /// Whether the item was ever removed. Any removal cancels its presence in the key's initial value.
     was_removed: bool,
 }
 
 /// What an update did to a key.
 #[derive(Clone, Debug, PartialEq)]
 pub struct UpdateEffect {
-    /// Whether it is part of what the key now holds.
-    pub newest: bool,
-    /// The writes in conflict with it, and which of the two is kept.
+    /// Whether the update is part of the key's current value.
+    pub is_current: bool,
+    /// The writes that conflict with the update, and which side of each conflict is kept.
     pub conflicts: SmallVec<(WriteId, Kept), 2>,
 }
 
 impl KeyState {
-    /// Takes an update. Each update must be taken only once.
+    /// Applies an update, which must not have been applied before.
     pub fn take(&mut self, update: &Arc<Update>, conflicts: Conflicts) -> UpdateEffect {
         debug_assert!(
             !self.heads.iter().any(|head| Arc::ptr_eq(head, update)),
             "an update is taken once"
         );
-        self.taken.cover(update.dot);
+        self.applied.cover(update.dot);
         self.seen.join(update.context());
         if update.version.revision_hash().is_some() {
-            return self.branch(update);
+            return self.add_revision(update);
         }
-        let merges = match (conflicts, update.payload) {
-            (Conflicts::LastWriteWins | Conflicts::HighestVersion | Conflicts::Refuse, _) => {
-                return self.contend(update);
+        match (conflicts, update.payload) {
+            (Conflicts::LastWriteWins | Conflicts::HighestVersion | Conflicts::Refuse, _)
+            | (Conflicts::Merge, Payload::Put(_)) => self.keep_highest(update),
+            (Conflicts::Merge, _) => {
+                self.merge(update);
+                UpdateEffect {
+                    is_current: true,
+                    ..self.keep_concurrent(update, Kept::Merged)
+                }
             }
-            (Conflicts::Merge, Payload::Put(_)) => return self.contend(update),
-            (Conflicts::Merge, _) => true,
-            (Conflicts::Siblings, _) => false,
-        };
-        if merges {
-            self.merge(update);
-        }
-        let stands = self.stand(update, if merges { Kept::Merged } else { Kept::Both });
-        UpdateEffect {
-            newest: stands.newest || merges,
-            ..stands
+            (Conflicts::Siblings, _) => self.keep_concurrent(update, Kept::Both),
         }
     }
 
-    /// Keeps the update or the one that is there, whichever ranks higher.
-    fn contend(&mut self, update: &Arc<Update>) -> UpdateEffect {
-        let mut taken = UpdateEffect {
-            newest: true,
+    /// Keeps the incoming update or the existing winner, whichever ranks higher.
+    fn keep_highest(&mut self, incoming: &Arc<Update>) -> UpdateEffect {
+        let mut effect = UpdateEffect {
+            is_current: true,
             conflicts: SmallVec::new(),
         };
-        if let Some(there) = self.heads.first() {
-            taken.newest = update.version.wins_by_arrival() || rank(update) > rank(there);
-            if !update.context().covers(there.dot) && !there.context().covers(update.dot) {
-                let kept = if taken.newest {
-                    Kept::Came
-                } else {
-                    Kept::There
-                };
-                taken.conflicts.push((there.write, kept));
+        if let Some(existing) = self.heads.first() {
+            effect.is_current =
+                incoming.version.wins_by_arrival() || rank(incoming) > rank(existing);
+            let are_concurrent = !incoming.context().covers(existing.dot)
+                && !existing.context().covers(incoming.dot);
+            if are_concurrent {
+                effect
+                    .conflicts
+                    .push((existing.write, conflict_outcome(effect.is_current)));
             }
         }
-        if taken.newest {
+        if effect.is_current {
             self.heads.clear();
-            self.heads.push(Arc::clone(update));
+            self.heads.push(Arc::clone(incoming));
         }
-        taken
+        effect
     }
 
-    /// Adds the update to the leaves, and lets the best of them win.
-    fn branch(&mut self, update: &Arc<Update>) -> UpdateEffect {
+    /// Edit wins: adds the update to the leaves of the revision tree, and makes the best leaf the winner.
+    fn add_revision(&mut self, update: &Arc<Update>) -> UpdateEffect {
         self.leaves
             .retain(|leaf| !update.context().covers(leaf.dot));
         let best = |leaves: &[Arc<Update>]| {
@@ -135,30 +134,32 @@ impl KeyState {
             leaves.max_by_key(|leaf| (is_edit(leaf), rank(leaf)))
         };
         let is_leaf = !self.seen.covers(update.dot);
-        let rival = best(&self.leaves).filter(|_| is_leaf);
+        let rival = if is_leaf { best(&self.leaves) } else { None };
         self.leaves.extend(is_leaf.then(|| Arc::clone(update)));
         self.heads = best(&self.leaves).into_iter().collect();
-        let newest = self.winner().is_some_and(|it| Arc::ptr_eq(it, update));
-        let kept = if newest { Kept::Came } else { Kept::There };
+        let wins = self
+            .winner()
+            .is_some_and(|winner| Arc::ptr_eq(winner, update));
+        let conflict = rival.map(|rival| (rival.write, conflict_outcome(wins)));
         UpdateEffect {
-            newest,
-            conflicts: rival.map(|it| (it.write, kept)).into_iter().collect(),
+            is_current: wins,
+            conflicts: conflict.into_iter().collect(),
         }
     }
 
-    /// The write that a read shows, under a rule that keeps only one.
+    /// The winning write, under a rule that keeps only one.
     pub(super) fn winner(&self) -> Option<&Arc<Update>> {
         self.heads.first()
     }
 
-    /// Keeps all writes that no other writer had seen, side by side.
-    fn stand(&mut self, update: &Arc<Update>, kept: Kept) -> UpdateEffect {
+    /// Drops the heads that the update supersedes, and adds it beside the others unless it is superseded itself.
+    fn keep_concurrent(&mut self, update: &Arc<Update>, kept: Kept) -> UpdateEffect {
         self.heads.retain(|head| !update.context().covers(head.dot));
-        let mut taken = UpdateEffect {
-            newest: !self.seen.covers(update.dot),
+        let mut effect = UpdateEffect {
+            is_current: !self.seen.covers(update.dot),
             conflicts: SmallVec::new(),
         };
-        if taken.newest {
+        if effect.is_current {
             debug_assert!(
                 !self
                     .heads
@@ -166,45 +167,46 @@ impl KeyState {
                     .any(|head| head.context().covers(update.dot)),
                 "siblings are concurrent"
             );
-            taken
+            effect
                 .conflicts
                 .extend(self.heads.iter().map(|head| (head.write, kept)));
-            let place = self
+            let index = self
                 .heads
-                .partition_point(|head| order(head) < order(update));
-            self.heads.insert(place, Arc::clone(update));
+                .partition_point(|head| display_order(head) < display_order(update));
+            self.heads.insert(index, Arc::clone(update));
         }
-        taken
+        effect
     }
 
     fn merge(&mut self, update: &Update) {
         match update.payload {
             Payload::Put(_) => {}
-            Payload::Add(by) => match &mut self.merged {
-                Merged::Counter(sum) => *sum += i128::from(by),
-                other => *other = Merged::Counter(i128::from(by)),
+            Payload::Add(amount) => match &mut self.merged {
+                Merged::Counter(sum) => *sum += i128::from(amount),
+                other => *other = Merged::Counter(i128::from(amount)),
             },
-            Payload::Insert(id) => self.item(id).inserted.cover(update.dot),
+            Payload::Insert(id) => self.item_mut(id).inserted.cover(update.dot),
             Payload::Remove(id) => {
-                let item = self.item(id);
+                let item = self.item_mut(id);
                 item.removed.join(update.context());
                 item.was_removed = true;
             }
         }
     }
 
-    fn item(&mut self, id: ItemId) -> &mut Item {
+    /// Returns a set's item, which is added if it is new.
+    fn item_mut(&mut self, id: ItemId) -> &mut Item {
         if !matches!(self.merged, Merged::Set(_)) {
             self.merged = Merged::Set(Vec::new());
         }
         let Merged::Set(items) = &mut self.merged else {
             unreachable!("made a set above")
         };
-        let place = items.partition_point(|item| item.id < id);
-        if items.get(place).is_none_or(|item| item.id != id) {
+        let index = items.partition_point(|item| item.id < id);
+        if items.get(index).is_none_or(|item| item.id != id) {
             let (inserted, removed) = Default::default();
             items.insert(
-                place,
+                index,
                 Item {
                     id,
                     inserted,
@@ -213,43 +215,43 @@ impl KeyState {
                 },
             );
         }
-        &mut items[place]
+        &mut items[index]
     }
 
-    /// What a read shows: all siblings in order, and always at least one item.
+    /// What a read returns: all siblings in order, and always at least one element.
     pub(crate) fn held(&self) -> SmallVec<Held, 1> {
-        self.held_over(Value::Absent)
+        self.held_with_initial(Value::Absent)
     }
 
-    /// The same for a key that had this value before its first write.
-    pub(super) fn held_over(&self, first: Value) -> SmallVec<Held, 1> {
+    /// What a read returns if the key had the value `initial` before its first write.
+    pub(super) fn held_with_initial(&self, initial: Value) -> SmallVec<Held, 1> {
         let value = match &self.merged {
             Merged::Register => {
                 let mut held: SmallVec<_, 1> =
                     self.heads.iter().map(|head| as_held(head)).collect();
                 if held.is_empty() {
                     held.push(Held {
-                        value: first,
+                        value: initial,
                         ..Held::default()
                     });
                 }
                 return held;
             }
             Merged::Counter(sum) => {
-                let first = match first {
+                let initial = match initial {
                     Value::Number(number) => i128::from(number),
                     _ => 0,
                 };
-                let bounded = (first + sum).clamp(i64::MIN.into(), i64::MAX.into());
+                let bounded = (initial + sum).clamp(i64::MIN.into(), i64::MAX.into());
                 Value::Number(bounded as i64)
             }
             Merged::Set(items) => {
-                let inside = items
+                let present = items
                     .iter()
                     .filter(|item| !item.removed.covers_all(&item.inserted));
                 let removed = items.iter().filter(|item| item.was_removed);
-                let left = removed.fold(first.items(), |set, item| set.without(item.id));
-                let set = inside.fold(left, |set, item| set.with(item.id));
+                let remaining = removed.fold(initial.items(), |set, item| set.without(item.id));
+                let set = present.fold(remaining, |set, item| set.with(item.id));
                 Value::Set(set)
             }
         };
@@ -257,7 +259,7 @@ impl KeyState {
         let last = self.heads.iter().max_by_key(|head| rank(head));
         let version = last.map(|last| Version::Dotted {
             dot: last.dot,
-            seen: self.taken,
+            seen: self.applied,
         });
         let write = last.map(|last| last.write);
         SmallVec::from_iter([Held {
@@ -267,18 +269,18 @@ impl KeyState {
         }])
     }
 
-    /// The first of what a read shows.
+    /// The winner, the merged value or the first sibling.
     pub fn first(&self) -> Held {
         self.held()[0]
     }
 
     /// The writes that make up the current value: the winner, or the siblings. `None` if all writes do, because they
     /// were merged.
-    pub(crate) fn made_of(&self) -> Option<&[Arc<Update>]> {
+    pub(crate) fn contributing_writes(&self) -> Option<&[Arc<Update>]> {
         matches!(self.merged, Merged::Register).then_some(&self.heads)
     }
 
-    /// Bytes, by estimate.
+    /// The estimated size in bytes.
     pub(crate) fn bytes(&self) -> usize {
         let items = match &self.merged {
             Merged::Set(items) => items.len(),
@@ -288,7 +290,16 @@ impl KeyState {
     }
 }
 
-/// A write by itself, as a read shows it.
+/// The trace's outcome for a conflict with one winner: `Came` is the incoming write, and `There` the existing one.
+fn conflict_outcome(incoming_wins: bool) -> Kept {
+    if incoming_wins {
+        Kept::Came
+    } else {
+        Kept::There
+    }
+}
+
+/// A single write, as a read returns it.
 fn as_held(update: &Update) -> Held {
     Held {
         version: Some(update.version),
@@ -320,7 +331,7 @@ fn rank(update: &Update) -> (i64, u8, u32, u32) {
     }
 }
 
-/// The order in which siblings are shown.
-fn order(update: &Update) -> (u8, u16, u32) {
+/// The sort key of siblings.
+fn display_order(update: &Update) -> (u8, u16, u32) {
     (update.dot.node.0, update.dot.counter, update.write.0)
 }

@@ -10,8 +10,8 @@ use crate::faults::Faults;
 use crate::primitives::ids::{ClientId, ItemId, KeyId, Value, Vector};
 use crate::primitives::rng::Rng;
 use crate::primitives::time::SimTime;
-use crate::protocol::Effect;
 use crate::protocol::streams::{Streams, Waits};
+use crate::protocol::{Effect, Terms};
 use crate::scenario::{Scenario, Topology};
 use crate::trace::Kept;
 

@@ -8,7 +8,7 @@ use crate::primitives::time::LocalTime;
 /// 2^64 divided by the golden ratio. A product with it has well-mixed high bits (Fibonacci hashing).
 const GOLDEN_RATIO: u64 = 0x9e37_79b9_7f4a_7c15;
 
-/// Keeps one bit less of that product than a hash has. So there is room to add 1, which leaves 0 for deletions.
+/// Keeps one bit less of that product than a hash has, so that adding 1 can't overflow. 0 is for deletions.
 const HASH_SHIFT: u32 = u64::BITS - (Version::HASH_BITS - 1);
 
 /// A revision with a hash: one edit more than the value that it replaces. A deletion has the lowest hash.

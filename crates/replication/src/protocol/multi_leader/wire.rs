@@ -1,4 +1,4 @@
-//! The messages between leaders and followers, and what an update is.
+//! The messages of multi-leader replication, and the updates that they carry.
 
 use std::sync::Arc;
 
@@ -7,14 +7,14 @@ use smallvec::SmallVec;
 use crate::primitives::ids::{Dot, ItemId, KeyId, NodeId, OpId, Value, Vector, Version, WriteId};
 use crate::primitives::ordered::Ordered;
 use crate::primitives::rng::Topic;
-use crate::protocol::single_leader::total_order::{Placed, Wish};
+use crate::protocol::single_leader::total_order::{Slot, SlotRequest};
 use crate::protocol::{Message, single_leader};
 use crate::trace::{Carries, MessageKind};
 
-/// One life of a leader, from its start to its crash. In each life, its updates are numbered from 1.
+/// One run of a leader, from its start to its crash. It identifies a *stream* of updates, which are numbered from 1.
 ///
-/// A leader that starts again can't know whether its disk is still the same one. If it gave a number twice, two
-/// updates would have the same name, and some replicas would never get both.
+/// A restarted leader can't know whether its disk is still the same one. If it reused a number, two updates would have the same
+/// identity, and some replicas would never get both.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Incarnation {
     /// The leader.
@@ -24,26 +24,27 @@ pub struct Incarnation {
 }
 
 impl Incarnation {
-    /// A leader's first life.
+    /// The value for a leader that has never restarted.
     pub const FIRST: i64 = i64::MIN;
 }
 
 /// One write, as replicas send and store it.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Update {
-    /// Which leader took it, and in which of its lives.
+    /// The leader that accepted the write, and its incarnation.
     pub stream: Incarnation,
-    /// Its number there, from 1, over all keys.
+    /// The sequence number in the stream, from 1, over all keys.
     pub number: u32,
     /// The key.
     pub key: KeyId,
-    /// Its number among that leader's writes of the key. With causal delivery, of all keys, unless its version is dotted.
+    /// The sequence number among that leader's writes of the key. With causal delivery, among those of all keys, unless the
+    /// version is dotted.
     pub dot: Dot,
-    /// What its writer had seen of the key. With causal delivery: its leader's vector clock before it.
+    /// The version vector that the writer had seen of the key. With causal delivery: the leader's vector clock before the write.
     pub seen: Vector,
-    /// Its version.
+    /// The version of the write.
     pub version: Version,
-    /// What it does.
+    /// The change to the key.
     pub payload: Payload,
     /// The operation.
     pub op: OpId,
@@ -52,7 +53,7 @@ pub struct Update {
 }
 
 impl Update {
-    /// The dots of its key that its writer had seen.
+    /// The causal context: the dots of this key that the writer had seen.
     pub(super) fn context(&self) -> &Vector {
         match &self.version {
             Version::Dotted { seen, .. } => seen,
@@ -82,22 +83,22 @@ pub type Batch = SmallVec<Arc<Update>, 1>;
 pub struct Counts(Ordered<Incarnation, u32>);
 
 impl Counts {
-    /// How many of a stream.
+    /// The count of one stream.
     pub fn get(&self, stream: Incarnation) -> u32 {
         self.0.get(stream).copied().unwrap_or(0)
     }
 
-    /// Whether it has an update.
+    /// Whether the counts include this update.
     pub fn has(&self, update: &Update) -> bool {
         self.get(update.stream) >= update.number
     }
 
-    /// Counts an update if it is the next of its stream.
-    pub(crate) fn take(&mut self, update: &Update) -> bool {
+    /// Counts an update if it is the next of its stream. Returns whether it was.
+    pub(crate) fn accept_next(&mut self, update: &Update) -> bool {
         let count = self.0.or_insert(update.stream, 0);
-        let next = *count + 1 == update.number;
-        *count += u32::from(next);
-        next
+        let is_next = *count + 1 == update.number;
+        *count += u32::from(is_next);
+        is_next
     }
 
     /// A defect for tests: accepts an update although an earlier one is missing.
@@ -122,12 +123,12 @@ impl Counts {
     }
 
     /// The streams of one leader.
-    pub fn of(&self, origin: NodeId) -> impl Iterator<Item = (Incarnation, u32)> {
+    pub fn streams_of(&self, origin: NodeId) -> impl Iterator<Item = (Incarnation, u32)> {
         let all = self.0.iter().map(|(stream, count)| (stream, *count));
         all.filter(move |(stream, _)| stream.origin == origin)
     }
 
-    /// Bytes, by estimate.
+    /// The estimated size in bytes.
     pub(crate) fn bytes(&self) -> usize {
         self.0.len() * size_of::<(Incarnation, u32)>()
     }
@@ -136,8 +137,8 @@ impl Counts {
 /// A message between leaders and followers.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Envelope {
-    /// The sender's life.
-    pub life: i64,
+    /// The sender's incarnation number.
+    pub incarnation: i64,
     /// Identifies the message among those of its kind on its link. An answer has the topic of the message that it
     /// answers.
     pub topic: Topic,
@@ -148,35 +149,35 @@ pub struct Envelope {
 /// The content of a message.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Body {
-    /// You lack these, in this order.
+    /// Updates that the receiver lacks, in order.
     Replicate {
-        /// Empty if only the question matters.
+        /// Empty in a resync request.
         updates: Batch,
-        /// A question, if one of the two has restarted: what do you have?
-        question: Option<i64>,
+        /// The nonce of a resync request, which asks what the receiver has after one of the two has restarted.
+        nonce: Option<i64>,
     },
-    /// This is on my disk.
+    /// Acknowledges what is on the sender's disk.
     Replicated {
-        /// How many updates it has, by stream.
+        /// The number of updates, by stream.
         counts: Counts,
-        /// The question that this answers.
-        answers: Option<i64>,
+        /// The nonce of the resync request that this answers.
+        nonce: Option<i64>,
         /// The last new write in the message that this answers.
         write: Option<WriteId>,
     },
     /// If conflicting writes are refused: a message between the members' logs.
     Log(Box<single_leader::Envelope>),
-    /// Please give this a place in the order.
-    Certify(Wish),
-    /// This is its place.
-    Certified(OpId, Placed),
-    /// Our link works.
+    /// Asks the sequencer for a slot in the total order.
+    Certify(SlotRequest),
+    /// The sequencer's answer.
+    Certified(OpId, Slot),
+    /// Shows that the direct link works.
     Keepalive,
     /// This message takes a detour through a third member.
     Relayed {
-        /// Its author.
+        /// The original sender.
         from: NodeId,
-        /// The member that it is for.
+        /// The final receiver.
         to: NodeId,
         /// The message.
         message: Box<Envelope>,
@@ -187,20 +188,20 @@ impl Envelope {
     /// Wraps a message of the log that gives all writes one order.
     pub(super) fn of_log(envelope: single_leader::Envelope) -> Self {
         Envelope {
-            life: Incarnation::FIRST,
+            incarnation: Incarnation::FIRST,
             topic: envelope.topic(),
             body: Body::Log(Box::new(envelope)),
         }
     }
 
-    /// Wraps a message about a place in that order.
-    pub(super) fn of_place(op: OpId, attempt: u32, body: Body) -> Self {
+    /// Wraps a request for a slot in that order, or its answer.
+    pub(super) fn of_slot(op: OpId, attempt: u32, body: Body) -> Self {
         let topic = Topic {
             attempt,
             ..Topic::of(op)
         };
         Envelope {
-            life: Incarnation::FIRST,
+            incarnation: Incarnation::FIRST,
             topic,
             body,
         }
@@ -247,15 +248,15 @@ impl Message for Envelope {
             Body::Log(envelope) => envelope.carries(),
             Body::Keepalive => Carries::default(),
             Body::Relayed { message, .. } => message.carries(),
-            Body::Certify(wish) => Carries {
-                op: Some(wish.op),
-                key: wish.write.map(|(_, key, _)| key),
-                write: wish.write.map(|(write, ..)| write),
+            Body::Certify(request) => Carries {
+                op: Some(request.op),
+                key: request.write.map(|(_, key, _)| key),
+                write: request.write.map(|(write, ..)| write),
                 ..Carries::default()
             },
-            Body::Certified(op, placed) => Carries {
+            Body::Certified(op, slot) => Carries {
                 op: Some(*op),
-                upto: Some(placed.at),
+                upto: Some(slot.position),
                 ..Carries::default()
             },
         }

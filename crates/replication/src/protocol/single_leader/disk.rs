@@ -1,12 +1,14 @@
-//! A replica's disk: one log for each partition. A failover manager's disk holds the last epoch that it handed out.
+//! The persistent state under single-leader replication: one log for each partition, and the changes to it.
+//!
+//! An epoch is Raft's term. A failover manager uses the same types, and stores the last epoch that it assigned.
 
 use std::sync::Arc;
 
 use smallvec::SmallVec;
 
+use super::in_sync_set::InSync;
 use super::log::Entry;
-use super::replication::in_sync::InSync;
-use super::wire::Pulse;
+use super::wire::HeartbeatId;
 use crate::primitives::ids::{NodeId, PartitionId, Value};
 use crate::primitives::shared::Shared;
 use crate::primitives::time::LocalTime;
@@ -14,7 +16,7 @@ use crate::protocol::Disk;
 use crate::scenario::Structure;
 use crate::trace::Kind;
 
-/// A replica's disk.
+/// A replica's disk, indexed by partition.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Logs {
     pub(super) logs: Vec<DiskLog>,
@@ -24,15 +26,15 @@ pub struct Logs {
 pub(super) struct DiskLog {
     pub(super) epoch: u32,
     pub(super) entries: Shared<Entry>,
-    /// How many entries reads showed. Only stored if reads show committed entries alone.
+    /// How many entries were applied. Only stored if reads see committed entries alone.
     pub(super) applied: u32,
-    /// How many entries reads showed when it stopped applying, until that is repaired.
+    /// How many entries were applied when applying stalled, until the stall ends.
     pub(super) stalled_at: Option<u32>,
-    /// Whether this replica leads, and will go on leading after a restart.
+    /// Whether this replica leads, and will keep leading after a restart.
     pub(super) leads: bool,
-    /// The last epoch in which it was appointed, if it is demoted with a delay. Otherwise 0.
+    /// The last epoch in which a manager appointed this replica, with the option `demotion_ms`. Otherwise 0.
     pub(super) appointed_in: u32,
-    /// The latest in-sync set that it has been asked to keep.
+    /// The latest in-sync set that a leader has proposed.
     pub(super) in_sync: InSync,
 }
 
@@ -40,37 +42,34 @@ pub(super) struct DiskLog {
 #[derive(Clone, Debug, PartialEq)]
 pub struct LogChange {
     pub(super) partition: PartitionId,
-    pub(super) what: WhatChanged,
+    pub(super) kind: ChangeKind,
 }
 
 #[derive(Clone, Debug, PartialEq)]
-pub(super) enum WhatChanged {
+pub(super) enum ChangeKind {
     Append(SmallVec<Entry, 1>),
     Truncate(u32),
     Epoch(u32),
-    /// An epoch that was promised to a candidate. On a manager's disk, also an epoch that was given to a new leader.
-    Promise {
+    /// A vote for the candidate `to` in this epoch. On a manager's disk, also the appointment of `to` as its leader.
+    Vote {
         epoch: u32,
         to: NodeId,
     },
     Applied(u32),
     StalledAt(Option<u32>),
-    /// Whether it leads, and will go on leading after a restart.
     Leads(bool),
-    /// It was appointed in this epoch.
     Appointed(u32),
-    /// An in-sync set, and which leader's heartbeat asked for it.
+    /// A proposed in-sync set, and the leader and heartbeat that brought it. `None` on the leader itself.
     InSync {
-        asked: InSync,
-        by: Option<(NodeId, Pulse)>,
+        proposed: InSync,
+        source: Option<(NodeId, HeartbeatId)>,
     },
     /// The values that this replica computed for statements, by index.
     Evaluated(SmallVec<(u32, Value), 1>),
-    /// The beginning of the log, as its leader has it. `there` says how many of these entries the replica already
-    /// had.
+    /// A prefix of the leader's log. The replica already had the first `known` of these entries.
     Snapshot {
         entries: Arc<[Entry]>,
-        there: u32,
+        known: u32,
     },
 }
 
@@ -92,18 +91,18 @@ impl Disk for Logs {
 
     fn apply(&mut self, change: &LogChange) {
         let log = &mut self.logs[usize::from(change.partition.0)];
-        match &change.what {
-            WhatChanged::Append(entries) => log.entries.extend(entries),
-            WhatChanged::Truncate(keep) => log.truncate(*keep),
-            WhatChanged::Epoch(epoch) | WhatChanged::Promise { epoch, .. } => {
+        match &change.kind {
+            ChangeKind::Append(entries) => log.entries.extend(entries),
+            ChangeKind::Truncate(keep) => log.truncate(*keep),
+            ChangeKind::Epoch(epoch) | ChangeKind::Vote { epoch, .. } => {
                 log.epoch = log.epoch.max(*epoch)
             }
-            WhatChanged::Applied(applied) => log.applied = *applied,
-            WhatChanged::StalledAt(applied) => log.stalled_at = *applied,
-            WhatChanged::Leads(leads) => log.leads = *leads,
-            WhatChanged::Appointed(epoch) => log.appointed_in = *epoch,
-            WhatChanged::InSync { asked, .. } => log.in_sync = log.in_sync.max(*asked),
-            WhatChanged::Evaluated(values) => {
+            ChangeKind::Applied(applied) => log.applied = *applied,
+            ChangeKind::StalledAt(applied) => log.stalled_at = *applied,
+            ChangeKind::Leads(leads) => log.leads = *leads,
+            ChangeKind::Appointed(epoch) => log.appointed_in = *epoch,
+            ChangeKind::InSync { proposed, .. } => log.in_sync = log.in_sync.max(*proposed),
+            ChangeKind::Evaluated(values) => {
                 for (index, value) in values {
                     let entry = log.entries.get_mut(*index as usize - 1);
                     if let Some(row) = entry.and_then(|entry| entry.row.as_mut()) {
@@ -111,57 +110,57 @@ impl Disk for Logs {
                     }
                 }
             }
-            WhatChanged::Snapshot { entries, .. } => {
-                let there = entries.len().min(log.entries.len());
-                for (place, entry) in entries[..there].iter().enumerate() {
-                    if log.entries[place] != *entry
-                        && let Some(there) = log.entries.get_mut(place)
+            ChangeKind::Snapshot { entries, .. } => {
+                let overlap = entries.len().min(log.entries.len());
+                for (index, entry) in entries[..overlap].iter().enumerate() {
+                    if log.entries[index] != *entry
+                        && let Some(stored) = log.entries.get_mut(index)
                     {
-                        *there = *entry;
+                        *stored = *entry;
                     }
                 }
-                log.entries.extend(&entries[there..]);
+                log.entries.extend(&entries[overlap..]);
             }
         }
     }
 
     fn restored(&self, until: Option<LocalTime>) -> Self {
-        let mut copy = self.clone();
-        // The copy may lack entries that the replica has sent since. As a leader it would give their positions to
-        // other writes.
-        for log in &mut copy.logs {
+        let mut disk = self.clone();
+        // The backup may lack entries that the replica has sent since. As a leader it would reuse their positions for other
+        // writes.
+        for log in &mut disk.logs {
             (log.leads, log.appointed_in) = (false, 0);
         }
         if let Some(until) = until {
-            for log in &mut copy.logs {
+            for log in &mut disk.logs {
                 let last = log.entries.iter().rposition(|entry| entry.at <= until);
                 log.truncate(last.map_or(0, |last| last as u32 + 1));
             }
         }
-        copy
+        disk
     }
 
     /// Epochs, appointments and the in-sync set are flushed at once, as in real systems.
     fn without_cache(&self, flushed: &Self) -> Self {
         let mut disk = flushed.restored(None);
-        for (log, now) in disk.logs.iter_mut().zip(&self.logs) {
-            (log.epoch, log.in_sync) = (now.epoch, now.in_sync);
-            log.appointed_in = now.appointed_in;
+        for (log, cached) in disk.logs.iter_mut().zip(&self.logs) {
+            (log.epoch, log.in_sync) = (cached.epoch, cached.in_sync);
+            log.appointed_in = cached.appointed_in;
         }
         disk
     }
 
     fn contents(&self, node: NodeId) -> Vec<Kind> {
-        let mut all = Vec::new();
+        let mut records = Vec::new();
         for (i, log) in self.logs.iter().enumerate() {
-            all.extend(log.entries.iter().map(|entry| Kind::Persisted {
+            records.extend(log.entries.iter().map(|entry| Kind::Persisted {
                 node,
                 partition: PartitionId(i as u8),
                 position: entry.position,
                 write: entry.write(),
             }));
         }
-        all
+        records
     }
 
     fn bytes(&self) -> usize {

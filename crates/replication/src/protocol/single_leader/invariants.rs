@@ -1,4 +1,4 @@
-//! What is true of a replica's log between events, under any settings and faults.
+//! Debug assertions on a replica's state. They hold between events, under any settings and faults.
 //!
 //! Some of Raft's invariants are missing on purpose. A lost disk or a failover manager can give an epoch two leaders,
 //! and can make a replica discard committed entries. The monitors report that.
@@ -51,21 +51,24 @@ impl Group {
             "only a leader has followers and waiting writes"
         );
         debug_assert!(
-            self.role != Role::Candidate || self.leader.is_none() && !self.candidate.has_vote_left,
+            self.role != Role::Candidate
+                || self.leader.is_none() && !self.candidate.has_unused_vote,
             "a candidate has no leader, and has voted for itself"
         );
-        let is_in_log = |of: &Progress| of.matched < of.next && of.next <= self.length() + 1;
+        let is_in_log = |progress: &Progress| {
+            progress.matched < progress.next && progress.next <= self.length() + 1
+        };
         debug_assert!(
             leading.progress.iter().all(is_in_log),
             "a stream goes on after what was acknowledged, and within the log"
         );
-        let ends = leading.pending.front().zip(leading.pending.back());
+        let oldest_and_newest = leading.pending.front().zip(leading.pending.back());
         debug_assert!(
-            ends.is_none_or(|(oldest, newest)| oldest.index <= newest.index),
+            oldest_and_newest.is_none_or(|(oldest, newest)| oldest.index <= newest.index),
             "writes wait in the order of the log"
         );
         debug_assert!(
-            leading.blocked.is_empty() || ends.is_some(),
+            leading.blocked.is_empty() || oldest_and_newest.is_some(),
             "only a waiting write holds a lock"
         );
     }

@@ -1,8 +1,11 @@
-//! The log of one replica: in memory, on disk, evaluated, and visible to reads.
+//! One replica's log, and the stages of an entry: appended in memory, persisted, evaluated, and applied (visible to reads).
+//!
+//! Evaluating computes an entry's value. Under statement-based replication each replica does that itself, so replicas can get
+//! different values from `now` or `rand`. Log indexes start at 1.
 
 use smallvec::SmallVec;
 
-use super::{Group, GroupCtx, Timer, WhatChanged};
+use super::{ChangeKind, Group, GroupCtx, Timer};
 use crate::primitives::ids::{
     Change, Function, Held, IdempotencyKey, KeyId, OpId, Position, Value, Version, WriteId,
 };
@@ -19,15 +22,15 @@ const RAND_VALUES: usize = 1_000_000;
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(super) struct Entry {
     pub(super) position: Position,
-    /// The leader's clock when it appended it.
+    /// The leader's clock when the entry was appended.
     pub(super) at: LocalTime,
-    /// The format in which it is replicated.
+    /// The replication format.
     pub(super) stream: Stream,
     /// `None` for a new leader's no-op.
     pub(super) row: Option<Row>,
 }
 
-/// A row, and the statement that made it.
+/// A write: the statement, and the resulting value.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(super) struct Row {
     pub(super) key: KeyId,
@@ -38,7 +41,7 @@ pub(super) struct Row {
     pub(super) evaluated: bool,
     pub(super) write: WriteId,
     pub(super) op: OpId,
-    /// Stays with the entry for as long as that exists, also on disks and in snapshots.
+    /// Kept for as long as the entry exists, also on disks and in snapshots.
     pub(super) idempotency_key: Option<IdempotencyKey>,
 }
 
@@ -47,7 +50,7 @@ impl Entry {
         self.row.map(|row| row.write)
     }
 
-    /// Whether it is the same entry, even if the replicas got different values for it.
+    /// Whether both are the same entry, even if the replicas got different values for it.
     pub(super) fn is_same(&self, other: &Entry) -> bool {
         self.position == other.position && self.write() == other.write()
     }
@@ -60,16 +63,12 @@ impl Entry {
         }
         entry
     }
-
-    /// Its row, unless it still has to be evaluated.
-    fn evaluated(&self) -> Option<Row> {
-        self.row.filter(|row| row.evaluated)
-    }
 }
 
-/// In memory and on disk.
+/// Appending and persisting.
 impl Group {
-    pub(super) fn take(&mut self, entries: SmallVec<Entry, 1>, ctx: GroupCtx<'_, '_>) {
+    /// Appends entries in memory, and starts to persist them.
+    pub(super) fn append_entries(&mut self, entries: SmallVec<Entry, 1>, ctx: GroupCtx<'_, '_>) {
         debug_assert!(
             entries
                 .first()
@@ -78,7 +77,7 @@ impl Group {
         );
         self.note_appended(&entries, ctx);
         self.log.extend(&entries);
-        ctx.persist(self.change(WhatChanged::Append(entries)));
+        ctx.persist(self.change(ChangeKind::Append(entries)));
     }
 
     pub(super) fn note_appended(&self, entries: &[Entry], ctx: GroupCtx<'_, '_>) {
@@ -97,7 +96,7 @@ impl Group {
         let (node, partition) = (self.id, self.partition);
         for entry in entries {
             let position = entry.position;
-            // It may have been truncated in the meantime.
+            // The entry may have been truncated in the meantime.
             if position.index <= self.length() && self.position(position.index) == position {
                 self.persisted = self.persisted.max(position.index);
                 ctx.note(Kind::Persisted {
@@ -108,16 +107,16 @@ impl Group {
                 });
             }
         }
-        // If members acknowledge to all, each applies an entry only once it is final.
+        // With `acks_to_all`, a member applies an entry only once it is committed: see `shared_acks.rs`.
         let may_apply = !ctx.settings.options.acks_to_all;
         if self.role == Role::Leader {
             if may_apply {
-                self.work_off_backlog();
+                self.release_if_no_backlog();
             }
             if self.sends_from_disk(ctx) {
                 self.stream_to_all(ctx);
             }
-            return self.settle(ctx);
+            return self.advance(ctx);
         }
         self.acknowledge(ctx);
         if may_apply {
@@ -125,7 +124,7 @@ impl Group {
         }
     }
 
-    /// Shows what is on its disk, once that has waited as long as applying takes.
+    /// Applies the persisted entries after the apply delay.
     pub(super) fn apply_later(&mut self, ctx: GroupCtx<'_, '_>) {
         self.apply_later_up_to(self.persisted, ctx);
     }
@@ -135,7 +134,7 @@ impl Group {
         let from = self.leader.unwrap_or(node);
         match ctx.unapplied_us((from, node, partition)) {
             0 => self.ready_up_to(index, ctx),
-            waits_us => ctx.set_timer(Timer::Apply(partition, index), waits_us),
+            delay_us => ctx.set_timer(Timer::Apply(partition, index), delay_us),
         }
     }
 
@@ -147,28 +146,29 @@ impl Group {
         self.position(self.length())
     }
 
-    /// The position at an index of its log. Index 0 stands for the place before the first entry.
+    /// The position of the entry at `index`. Index 0 is the position before the first entry.
     pub(super) fn position(&self, index: u32) -> Position {
         match index.checked_sub(1) {
-            Some(before) => self.log[before as usize].position,
+            Some(offset) => self.log[offset as usize].position,
             None => Position::default(),
         }
     }
 }
 
-/// What reads show.
+/// Applying.
 impl Group {
+    /// Called when the apply delay of the entries up to `index` is over.
     pub(super) fn ready_up_to(&mut self, index: u32, ctx: GroupCtx<'_, '_>) {
         self.ready = self.ready.max(index.min(self.persisted));
         if self.leading.backlog > 0 {
-            self.work_off_backlog();
-            return self.settle(ctx);
+            self.release_if_no_backlog();
+            return self.advance(ctx);
         }
         self.apply(ctx);
     }
 
-    /// How many entries may be shown by now.
-    pub(super) fn limit(&self, settings: &Settings) -> u32 {
+    /// How many entries may be applied by now.
+    pub(super) fn apply_limit(&self, settings: &Settings) -> u32 {
         match settings.visible {
             Visible::OnAck if self.leading.backlog > 0 => self.ready,
             Visible::OnAck if self.role == Role::Leader => self.leading.acked.min(self.persisted),
@@ -177,7 +177,7 @@ impl Group {
         }
     }
 
-    /// How many entries a leader reports as available. A replica that shows that many does not lag.
+    /// How many entries a leader reports as available. A replica that has applied that many does not lag.
     pub(super) fn newest(&self, settings: &Settings) -> u32 {
         match settings.visible {
             Visible::OnCommit => self.committed,
@@ -185,14 +185,14 @@ impl Group {
         }
     }
 
-    /// Shows all entries that may be shown by now.
+    /// Applies the log up to [`Group::apply_limit`].
     pub(super) fn apply(&mut self, ctx: GroupCtx<'_, '_>) {
-        let limit = self.limit(ctx.settings);
+        let limit = self.apply_limit(ctx.settings);
         if self.update_stall(limit, ctx) || limit <= self.applied {
             return;
         }
         self.evaluate(limit, ctx);
-        self.show(limit);
+        self.make_visible(limit);
         let (node, partition, position) = (self.id, self.partition, self.position(limit));
         ctx.note(Kind::Applied {
             node,
@@ -200,22 +200,22 @@ impl Group {
             position,
         });
         if ctx.settings.visible == Visible::OnCommit {
-            ctx.persist(self.change(WhatChanged::Applied(limit)));
+            ctx.persist(self.change(ChangeKind::Applied(limit)));
         }
-        self.forget_old_news();
+        self.drop_applied_lag_marks();
         if ctx.settings.ack_when == AckWhen::Applied {
             self.acknowledge(ctx);
         }
         self.answer_parked(ctx);
     }
 
-    /// Whether it has stopped applying. It notices that at the first entry up to `limit` that it should show.
+    /// Returns whether applying is stalled. The stall is recorded once it holds back an entry up to `limit`.
     fn update_stall(&mut self, limit: u32, ctx: GroupCtx<'_, '_>) -> bool {
         let is_stalled =
             ctx.settings.options.not_applying & self.id.bit() != 0 && self.can_stall(ctx);
         if is_stalled != self.follower.stalled_on_disk {
             self.follower.stalled_on_disk = is_stalled;
-            ctx.persist(self.change(WhatChanged::StalledAt(is_stalled.then_some(self.applied))));
+            ctx.persist(self.change(ChangeKind::StalledAt(is_stalled.then_some(self.applied))));
         }
         let is_behind = is_stalled && limit > self.applied;
         if is_behind && !self.follower.stalled {
@@ -231,7 +231,7 @@ impl Group {
         is_stalled
     }
 
-    pub(super) fn show(&mut self, upto: u32) {
+    pub(super) fn make_visible(&mut self, upto: u32) {
         debug_assert!(
             upto >= self.applied,
             "reads go back only if the log is shown anew"
@@ -239,7 +239,7 @@ impl Group {
         for entry in self.log.range(self.applied as usize..upto as usize) {
             if let Some(row) = entry.row {
                 let version = Some(Version::Log(entry.position));
-                self.shown[usize::from(row.key.0)] = Held {
+                self.visible_values[usize::from(row.key.0)] = Held {
                     version,
                     value: row.value,
                     write: Some(row.write),
@@ -250,14 +250,14 @@ impl Group {
     }
 }
 
-/// Evaluated.
+/// Evaluating statements.
 impl Group {
     /// Evaluates statements up to an index. Rows that came with their values are taken as they are.
     pub(super) fn evaluate(&mut self, upto: u32, ctx: GroupCtx<'_, '_>) {
-        let mut own: SmallVec<(u32, Value), 1> = SmallVec::new();
+        let mut computed: SmallVec<(u32, Value), 1> = SmallVec::new();
         while self.evaluated < upto {
-            let at = self.evaluated as usize;
-            let Entry { position, row, .. } = self.log[at];
+            let offset = self.evaluated as usize;
+            let Entry { position, row, .. } = self.log[offset];
             if let Some(mut row) = row {
                 if !row.evaluated {
                     let value = self.value_of(row.key, row.change, row.op, ctx);
@@ -271,36 +271,36 @@ impl Group {
                         });
                     }
                     (row.value, row.evaluated) = (value, true);
-                    if let Some(entry) = self.log.get_mut(at) {
+                    if let Some(entry) = self.log.get_mut(offset) {
                         entry.row = Some(row);
                     }
-                    own.push((position.index, value));
+                    computed.push((position.index, value));
                 }
-                self.tip[usize::from(row.key.0)] = row.value;
+                self.evaluated_values[usize::from(row.key.0)] = row.value;
             }
             self.evaluated += 1;
         }
-        if !own.is_empty() {
-            ctx.persist(self.change(WhatChanged::Evaluated(own)));
+        if !computed.is_empty() {
+            ctx.persist(self.change(ChangeKind::Evaluated(computed)));
         }
     }
 
     /// Recomputes the value of each key from the log, up to `upto` or to the first statement that was not evaluated.
-    pub(super) fn recompute_tip(&mut self, upto: u32) {
-        self.tip.fill(Value::Absent);
+    pub(super) fn recompute_evaluated_values(&mut self, upto: u32) {
+        self.evaluated_values.fill(Value::Absent);
         self.evaluated = 0;
         for entry in self.log.range(0..upto as usize) {
-            if entry.row.is_some() && entry.evaluated().is_none() {
+            if entry.row.is_some_and(|row| !row.evaluated) {
                 break;
             }
             if let Some(row) = entry.row {
-                self.tip[usize::from(row.key.0)] = row.value;
+                self.evaluated_values[usize::from(row.key.0)] = row.value;
             }
             self.evaluated += 1;
         }
     }
 
-    /// The value that this replica gets for a change, based on what it has evaluated so far.
+    /// Computes the value of a change from the entries that are evaluated so far.
     pub(super) fn value_of(
         &self,
         key: KeyId,
@@ -309,15 +309,15 @@ impl Group {
         ctx: GroupCtx<'_, '_>,
     ) -> Value {
         let Change::Call(function) = change else {
-            let mut before = self.tip[usize::from(key.0)];
-            // The key has nothing yet, or was erased.
-            if let (Value::Absent, Some(first)) = (
+            let mut before = self.evaluated_values[usize::from(key.0)];
+            // An absent value is either deleted, or unwritten. Only in the latter case does the initial value apply.
+            if let (Value::Absent, Some(initial)) = (
                 before,
                 ctx.settings.options.first_values.get(usize::from(key.0)),
             ) {
                 let mut earlier = self.log.range(0..self.evaluated as usize);
                 if !earlier.any(|entry| entry.row.is_some_and(|row| row.key == key)) {
-                    before = *first;
+                    before = *initial;
                 }
             }
             return change.applied_to(before);
@@ -336,10 +336,10 @@ impl Group {
                 // Counts the ids given out so far. Each replica starts at its own offset, and its step is the number
                 // of replicas.
                 let before = self.log.range(0..self.evaluated as usize);
-                let is_id = |row: &super::log::Row| row.change == Change::Call(Function::NextId);
-                let count = before.filter(|entry| entry.row.as_ref().is_some_and(is_id));
+                let is_id = |row: &Row| row.change == Change::Call(Function::NextId);
+                let ids = before.filter(|entry| entry.row.as_ref().is_some_and(is_id));
                 let nodes = i64::from(ctx.structure.nodes);
-                i64::from(self.id.0) + 1 + nodes * count.count() as i64
+                i64::from(self.id.0) + 1 + nodes * ids.count() as i64
             }
         })
     }

@@ -1,6 +1,10 @@
-//! Reads: who may answer one, what a leader does first, and session tokens.
+//! Reads under single-leader replication: leader reads, follower reads and session tokens.
+//!
+//! For a *confirmed* read, the leader first proves with a round of heartbeats that it still leads (Raft's ReadIndex). A follower
+//! can ask the leader to do that for it. A read is *parked* while an entry that it needs is not applied yet.
 
-use super::replication::turns::takes_turns;
+use super::replication::brief_wait::waits_briefly;
+use super::replication::stream::confirms_by_write;
 use super::{Body, Group, GroupCtx, Progress, Timer};
 use crate::primitives::ids::{Held, KeyId, KeySet, NodeId, OpId, Position, Version};
 use crate::protocol::defect::{self, Defect};
@@ -9,27 +13,27 @@ use crate::scenario::{Backlog, LeaderReads, ReadPolicy, Settings, Token, Visible
 use crate::trace::Kind;
 use crate::view::Role;
 
-/// A read that waits.
+/// A read in progress.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(super) struct Read {
     pub(super) op: OpId,
     keys: KeySet,
     /// Whether only the leader may answer.
     pub(super) by_leader: bool,
-    /// What its session has seen or written.
+    /// The session token: the latest entry that the client has seen or written.
     token: Position,
     /// The round of heartbeats that a majority must have answered.
     round: u32,
     /// How many entries must be committed: up to the no-op that was appended for it, or 0.
     barrier: u32,
-    /// The entry that the leader has named, if followers confirm reads. The replica has to show it first.
+    /// With `followers_confirm`: the entry that the replica must apply before it answers.
     read_index: Position,
-    /// The follower that has the read, if the leader only confirms it.
-    asker: Option<NodeId>,
+    /// The follower that serves the read, if the leader only confirms it.
+    for_follower: Option<NodeId>,
 }
 
 /// The read index of a read at a follower, until the leader has named one.
-const UNKNOWN: Position = Position {
+const UNKNOWN_READ_INDEX: Position = Position {
     epoch: u32::MAX,
     index: u32::MAX,
 };
@@ -44,14 +48,9 @@ impl Read {
             round: 0,
             barrier: 0,
             read_index: Position::default(),
-            asker: None,
+            for_follower: None,
         }
     }
-}
-
-/// Whether a leader appends a no-op for each read that it confirms.
-pub(super) fn confirms_by_write(ctx: GroupCtx<'_, '_>) -> bool {
-    ctx.settings.options.confirms_by_write && ctx.settings.leader_reads == LeaderReads::Confirmed
 }
 
 impl Group {
@@ -59,12 +58,12 @@ impl Group {
         let leads = self.role == Role::Leader;
         if read.by_leader {
             if !leads {
-                return self.not_leader(read.op, self.known_leader(), ctx);
+                return self.reply_not_leader(read.op, self.known_leader(), ctx);
             }
-            self.mind_lease(ctx);
+            self.update_lease(ctx);
             let needs_lease = ctx.settings.leader_reads == LeaderReads::Lease;
             if self.leading.lease.is_lost() || (needs_lease && ctx.settings.fencing.is_none()) {
-                return self.not_leader(read.op, self.nobody_known(), ctx);
+                return self.reply_not_leader(read.op, self.unknown_leader(), ctx);
             }
         }
         if !leads && ctx.settings.options.refuses_stale_reads && self.is_disconnected(ctx) {
@@ -75,14 +74,14 @@ impl Group {
             && (read.by_leader || ctx.settings.options.followers_confirm);
         if is_confirmed && leads {
             // A round of heartbeats that began before the read would prove nothing.
-            self.leading.beats_for_reads += 1;
-            self.send_heartbeats(self.leading.beats_for_reads, true, ctx);
+            self.leading.read_heartbeats += 1;
+            self.send_heartbeats(self.leading.read_heartbeats, true, ctx);
             read.round = self.leading.rounds;
             if confirms_by_write(ctx) {
                 read.barrier = self.append(None, ctx);
             }
         } else if is_confirmed {
-            read.read_index = UNKNOWN;
+            read.read_index = UNKNOWN_READ_INDEX;
             if let Some(leader) = self.leader {
                 self.send(leader, Body::AskReadIndex(read.op), ctx);
             }
@@ -94,37 +93,42 @@ impl Group {
         }
     }
 
-    /// A follower asks how much it has to show for a read.
-    pub(super) fn confirm_for(&mut self, follower: NodeId, op: OpId, ctx: GroupCtx<'_, '_>) {
+    /// Confirms a follower's read, and then sends it the read index.
+    pub(super) fn on_read_index_request(
+        &mut self,
+        follower: NodeId,
+        op: OpId,
+        ctx: GroupCtx<'_, '_>,
+    ) {
         let read = Read {
-            asker: Some(follower),
+            for_follower: Some(follower),
             ..Read::new(op, KeySet::default(), false, None)
         };
         self.read(read, ctx);
     }
 
-    pub(super) fn take_read_index(&mut self, op: OpId, upto: Position, ctx: GroupCtx<'_, '_>) {
-        let is_it = |read: &Read| read.op == op && read.read_index == UNKNOWN;
-        if let Some(place) = self.parked.iter().position(is_it) {
-            let mut read = self.parked.remove(place);
-            read.read_index = upto;
+    pub(super) fn on_read_index(&mut self, op: OpId, read_index: Position, ctx: GroupCtx<'_, '_>) {
+        let awaits_index = |read: &Read| read.op == op && read.read_index == UNKNOWN_READ_INDEX;
+        if let Some(index) = self.parked_reads.iter().position(awaits_index) {
+            let mut read = self.parked_reads.remove(index);
+            read.read_index = read_index;
             self.answer(read, ctx);
         }
     }
 
-    /// What a leader does with a read.
+    /// Serves a read at the leader, or queues it.
     fn answer_or_wait(&mut self, mut read: Read, ctx: GroupCtx<'_, '_>) {
         if self.must_wait(&read, ctx.settings) {
             return self.leading.reads.push(read);
         }
         if read.round > 0 && ctx.settings.options.followers_confirm {
-            // A follower may have shown a committed entry that the leader does not show yet.
+            // A follower may have applied a committed entry that the leader has not applied yet.
             read.read_index = self.position(match ctx.settings.visible {
                 Visible::OnCommit => self.committed,
                 Visible::OnAppend | Visible::OnAck => self.applied,
             });
         }
-        match read.asker {
+        match read.for_follower {
             Some(follower) => self.send(follower, Body::ReadIndex(read.op, read.read_index), ctx),
             None => self.answer(read, ctx),
         }
@@ -133,38 +137,40 @@ impl Group {
     /// Whether a leader can't answer yet: it does not know what the previous leader had acknowledged, or can't be
     /// sure that it still leads.
     fn must_wait(&self, read: &Read, settings: &Settings) -> bool {
-        let knows = settings.visible != Visible::OnCommit || self.may_read();
+        let knows_commit_index =
+            settings.visible != Visible::OnCommit || self.knows_earlier_commits();
         // Group Replication holds every read at a new primary. Elsewhere, it answers as a follower until it has caught up.
-        let is_held_back = takes_turns(settings)
+        let is_held_back = waits_briefly(settings)
             && settings.options.backlog == Backlog::AppliedFirst
             && self.leading.backlog > 0;
-        let serves = self.leading.lease.is_held() || !(read.by_leader || is_held_back);
-        let confirmed =
+        let may_serve = self.leading.lease.is_held() || !(read.by_leader || is_held_back);
+        let is_confirmed =
             settings.leader_reads != LeaderReads::Confirmed || self.confirmed_round() >= read.round;
-        !(knows && serves && confirmed && self.committed >= read.barrier)
+        !(knows_commit_index && may_serve && is_confirmed && self.committed >= read.barrier)
     }
 
-    /// Whether it knows what was committed before its promotion.
-    fn may_read(&self) -> bool {
+    /// Whether this leader knows what was committed before its promotion.
+    fn knows_earlier_commits(&self) -> bool {
         self.epoch == 1 || self.position(self.committed).epoch == self.epoch
     }
 
+    /// The latest round of heartbeats that a majority has acknowledged.
     pub(super) fn confirmed_round(&self) -> u32 {
-        let round = |progress: &Progress| i64::from(progress.answered_round);
+        let round = |progress: &Progress| i64::from(progress.acked_round);
         self.reached_by_majority(round, i64::from(u32::MAX)) as u32
     }
 
-    /// How many replicas have confirmed that it led after a read came, itself included.
+    /// How many replicas have confirmed its leadership since the read arrived, itself included.
     pub(super) fn confirmed_by(&self, read: &Read) -> u8 {
-        let answered = self.leading.progress.iter();
-        let others = answered.filter(|progress| {
-            progress.answered_round >= read.round.max(1) && progress.matched >= read.barrier
+        let followers = self.leading.progress.iter();
+        let confirming = followers.filter(|progress| {
+            progress.acked_round >= read.round.max(1) && progress.matched >= read.barrier
         });
-        1 + others.count() as u8
+        1 + confirming.count() as u8
     }
 
     /// Answers the waiting reads that a leader can answer by now.
-    pub(super) fn answer_waiting(&mut self, ctx: GroupCtx<'_, '_>) {
+    pub(super) fn answer_queued_reads(&mut self, ctx: GroupCtx<'_, '_>) {
         for read in std::mem::take(&mut self.leading.reads) {
             self.answer_or_wait(read, ctx);
         }
@@ -175,38 +181,32 @@ impl Group {
             !read.by_leader || self.role == Role::Leader,
             "only a leader answers a read for the leader"
         );
-        if !self.has(read.read_index, self.applied) {
+        if !self.has_entry(read.read_index, self.applied) {
             // A client waits for one read at a time, so it has given up on earlier ones.
-            self.parked
+            self.parked_reads
                 .retain(|parked| parked.op.client != read.op.client);
-            return self.parked.push(read);
+            return self.parked_reads.push(read);
         }
         if !self.satisfies(read.token, ctx.settings)
-            && !defect::is(ctx.structure, Defect::TokenIgnored)
+            && !defect::is_active(ctx.structure, Defect::TokenIgnored)
         {
             return self.wait_for_token(read, ctx);
         }
         let (node, partition, op) = (self.id, self.partition, read.op);
-        let items: Items = read
-            .keys
-            .iter()
-            .map(|key| {
-                (
-                    key,
-                    node,
-                    ctx.settings
-                        .options
-                        .or_first(key, self.shown[usize::from(key.0)]),
-                )
-            })
-            .map(|item| {
-                if defect::is(ctx.structure, Defect::ViewTorn) {
-                    self.torn(item, read.keys)
-                } else {
-                    item
-                }
-            })
-            .collect();
+        let item = |key: KeyId| {
+            let held = ctx
+                .settings
+                .options
+                .or_first(key, self.visible_values[usize::from(key.0)]);
+            if defect::is_active(ctx.structure, Defect::ViewTorn)
+                && read.keys.iter().next() != Some(key)
+            {
+                (key, node, self.last_in_log(key).unwrap_or_default())
+            } else {
+                (key, node, held)
+            }
+        };
+        let items: Items = read.keys.iter().map(item).collect();
         for (key, _, held) in &items {
             ctx.note(Kind::Served {
                 node,
@@ -227,82 +227,77 @@ impl Group {
         );
     }
 
-    /// A defect for tests: all keys of a read but the first come from the end of the log, even if it is not shown
-    /// yet.
-    fn torn(&self, item: (KeyId, NodeId, Held), keys: KeySet) -> (KeyId, NodeId, Held) {
-        let mut newest = self.log.iter().rev();
-        let of_key = newest.find_map(|entry| {
-            let row = entry.row.filter(|row| row.key == item.0)?;
+    /// For [`Defect::ViewTorn`]: the key's last value in the log, even if it is not applied yet.
+    fn last_in_log(&self, key: KeyId) -> Option<Held> {
+        self.log.iter().rev().find_map(|entry| {
+            let row = entry.row.filter(|row| row.key == key)?;
             Some(Held {
                 version: Some(Version::Log(entry.position)),
                 value: row.value,
                 write: Some(row.write),
             })
-        });
-        if keys.iter().next() == Some(item.0) {
-            item
-        } else {
-            (item.0, item.1, of_key.unwrap_or_default())
-        }
+        })
     }
 
-    /// Whether it shows the entry that a session token names. If tokens are bare positions, a leader is assumed to
-    /// have everything.
+    /// Whether the entry that a session token names is applied. If tokens are bare positions, a leader is assumed to have
+    /// everything.
     fn satisfies(&self, token: Position, settings: &Settings) -> bool {
         match settings.token {
-            Token::Entry => self.has(token, self.applied),
+            Token::Entry => self.has_entry(token, self.applied),
             Token::Position => self.role == Role::Leader || token.index <= self.applied,
         }
     }
 
-    /// Whether exactly that entry is among the first `among` entries of its log.
-    fn has(&self, token: Position, among: u32) -> bool {
-        token.index <= among && self.position(token.index) == token
+    /// Whether the entry at `position` is among the first `length` entries of the log.
+    fn has_entry(&self, position: Position, length: u32) -> bool {
+        position.index <= length && self.position(position.index) == position
     }
 
-    /// Handles a read whose session has seen more than this replica shows.
+    /// Handles a read whose session has seen more than this replica has applied.
     fn wait_for_token(&mut self, read: Read, ctx: GroupCtx<'_, '_>) {
         let (op, partition) = (read.op, self.partition);
         let serves = self.role == Role::Leader && self.leading.lease.is_held();
-        if serves && read.token.epoch <= self.epoch && !self.has(read.token, self.length()) {
+        if serves && read.token.epoch <= self.epoch && !self.has_entry(read.token, self.length()) {
             return ctx.reply(op.client, Reply::PositionLost { op, partition });
         }
         if read.by_leader && read.token.epoch > self.epoch {
             // Another replica has led since.
-            return self.not_leader(op, self.nobody_known(), ctx);
+            return self.reply_not_leader(op, self.unknown_leader(), ctx);
         }
         let wait_us = match ctx.settings.reads {
             ReadPolicy::SessionToken { wait_us } => wait_us,
             _ => 0,
         };
-        self.parked.retain(|parked| parked.op != op);
+        self.parked_reads.retain(|parked| parked.op != op);
         if read.by_leader {
             // The client can't turn to another replica, so the read waits as long as the client does.
-            self.parked.push(read);
+            self.parked_reads.push(read);
         } else if wait_us > 0 {
-            self.parked.push(read);
+            self.parked_reads.push(read);
             ctx.set_timer(Timer::Parked(partition, op), wait_us);
         } else {
             ctx.reply(op.client, Reply::TooStale { op, partition });
         }
     }
 
-    /// Answers waiting reads, now that it shows more than before.
+    /// Answers the parked reads whose entries are applied by now.
     pub(super) fn answer_parked(&mut self, ctx: GroupCtx<'_, '_>) {
-        for read in std::mem::take(&mut self.parked) {
-            if self.satisfies(read.token, ctx.settings) && self.has(read.read_index, self.applied) {
+        for read in std::mem::take(&mut self.parked_reads) {
+            if self.satisfies(read.token, ctx.settings)
+                && self.has_entry(read.read_index, self.applied)
+            {
                 ctx.cancel_timer(Timer::Parked(self.partition, read.op));
                 self.answer(read, ctx);
             } else {
-                self.parked.push(read);
+                self.parked_reads.push(read);
             }
         }
     }
 
-    pub(super) fn give_up_on(&mut self, op: OpId, ctx: GroupCtx<'_, '_>) {
-        let before = self.parked.len();
-        self.parked.retain(|read| read.op != op);
-        if self.parked.len() < before {
+    pub(super) fn expire_parked_read(&mut self, op: OpId, ctx: GroupCtx<'_, '_>) {
+        let before = self.parked_reads.len();
+        self.parked_reads.retain(|read| read.op != op);
+        if self.parked_reads.len() < before {
             let partition = self.partition;
             ctx.reply(op.client, Reply::TooStale { op, partition });
         }

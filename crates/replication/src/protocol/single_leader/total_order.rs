@@ -1,13 +1,11 @@
-//! The log as the one order of all writes, for systems in which many leaders take writes.
+//! Total-order broadcast on top of the single-leader log, for multi-leader systems that certify writes.
 //!
-//! The leader of this log only keeps the order. Any member may ask it for a place. If two members write to the same
-//! key without knowing of each other's write, the first write gets a place, and the second one gets none. A place is
-//! final once a majority has the log up to there.
+//! The log's leader is the *sequencer*. Any member may ask it for a *slot*, a position in the log. Of two concurrent writes to
+//! one key, the first gets a slot and the second is rejected. A slot is final once a majority has the log up to there.
 //!
-//! A member may ask again, because a message was lost or another leader keeps the order now. Its write still stands
-//! in the log at most once. If the log already has the write, it keeps its place. If not, the rule is applied again.
+//! A member may ask again, after a lost message or a change of sequencer. Its write is still in the log at most once: if it is
+//! there already, it keeps its slot. If not, it is certified again.
 
-use super::disk::WhatChanged;
 use super::log::Row;
 use super::reads::Read;
 use super::replication::shared_acks::SharedAcks;
@@ -19,225 +17,220 @@ use crate::primitives::time::LocalTime;
 use crate::scenario::{MemberWait, Settings, Structure};
 use crate::view::{LogView, Role};
 
-/// A member's part in the order.
+/// One member's replica of the total order.
 #[derive(Clone, Debug, PartialEq)]
-pub(crate) struct OneOrder {
-    log: Group,
-    /// If it keeps the order: how many committed entries it has told the others of.
-    told: u32,
-    /// If members acknowledge to all.
-    shared: Option<Box<SharedAcks>>,
-    /// Among equal members: when the run began, or when a majority last answered while it kept the order.
-    with_majority_at: Option<LocalTime>,
+pub(crate) struct TotalOrder {
+    group: Group,
+    /// On the sequencer: how many committed entries it has announced.
+    announced: u32,
+    /// Only with the option `acks_to_all`.
+    shared_acks: Option<Box<SharedAcks>>,
+    /// If commits wait for all members: when the run began, or when a majority last answered this member as the sequencer.
+    majority_heard_at: Option<LocalTime>,
 }
 
-/// What a member asks a place for.
+/// A member's request for a slot.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub struct Wish {
+pub struct SlotRequest {
     /// The operation.
     pub op: OpId,
-    /// What it writes; `None` for a read that is to show everything before it.
+    /// The write; `None` for a read that must see everything before its slot.
     pub write: Option<(WriteId, KeyId, Change)>,
-    /// How many entries the member showed when it took the write.
-    pub seen: u32,
+    /// How many entries the member had applied when it accepted the write.
+    pub applied: u32,
     /// How long the operation has already waited at the member.
     pub waited_us: u64,
 }
 
-/// What the member hears.
+/// The sequencer's answer to a [`SlotRequest`].
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub struct Placed {
-    /// The place. If the write is refused, the end of the log at that time.
-    pub at: Position,
-    /// If it is refused: the write that came before it.
-    pub against: Option<WriteId>,
+pub struct Slot {
+    /// The assigned position. If the write is rejected, the end of the log at that time.
+    pub position: Position,
+    /// If the write is rejected: the earlier write that it conflicts with.
+    pub conflict: Option<WriteId>,
 }
 
-/// Who keeps the order, and what has a place in it.
-impl OneOrder {
-    /// The member that keeps the order, as far as this member knows, and its epoch. If it knows none, it is cut off
-    /// from the majority, or will soon hear of one.
-    pub fn keeper(&self) -> Option<(NodeId, u32)> {
-        Some((self.log.leader?, self.log.epoch))
+/// Sequencing.
+impl TotalOrder {
+    /// The known sequencer and its epoch. `None` if this member is cut off from the majority, or will soon learn of a sequencer.
+    pub fn sequencer(&self) -> Option<(NodeId, u32)> {
+        Some((self.group.leader?, self.group.epoch))
     }
 
-    /// Whether it has noticed that it is cut off from the majority. Among equal members, a short election does not count.
+    /// Whether this member has noticed that it is cut off from the majority. If commits wait for all members, a short election
+    /// does not count.
     pub(crate) fn is_in_minority(&self, ctx: GroupCtx<'_, '_>) -> bool {
-        if self.log.silence_among_equals_us(ctx).is_none() {
-            return self.keeper().is_none();
+        if self.group.sequencer_timeout_us(ctx).is_none() {
+            return self.sequencer().is_none();
         }
-        let patience_us = ctx.settings.failure_timeout_us + ctx.settings.heartbeat_us;
-        self.with_majority_at
-            .max(self.log.follower.heard)
-            .is_none_or(|at| ctx.now.0 - at.0 >= patience_us as i64)
+        let timeout_us = ctx.settings.failure_timeout_us + ctx.settings.heartbeat_us;
+        self.majority_heard_at
+            .max(self.group.follower.last_heard)
+            .is_none_or(|heard_at| ctx.now.0 - heard_at.0 >= timeout_us as i64)
     }
 
-    /// Whether it has restarted, and its group has not admitted it yet.
+    /// Whether this member has restarted, and the group has not readmitted it yet.
     pub(crate) fn is_offline(&self, ctx: GroupCtx<'_, '_>) -> bool {
-        self.log.is_offline(ctx)
+        self.group.is_offline(ctx)
     }
 
-    /// How many members there are, if this one keeps the order. Otherwise 0.
-    pub(crate) fn members(&self) -> u32 {
-        self.log.members().count_ones()
+    /// The number of members on the sequencer, and 0 elsewhere.
+    pub(crate) fn member_count(&self) -> u32 {
+        self.group.members().count_ones()
     }
 
-    /// How many entries it shows.
-    pub(crate) fn shown_upto(&self) -> u32 {
-        self.log.applied
+    /// How many entries are visible to reads.
+    pub(crate) fn applied(&self) -> u32 {
+        self.group.applied
     }
 
-    /// Gives a write or a read its place, if this member keeps the order.
-    pub fn place(&mut self, wish: Wish, ctx: GroupCtx<'_, '_>) -> Option<Placed> {
-        let log = &mut self.log;
-        if log.role != Role::Leader {
+    /// Certifies an operation and assigns its slot. `None` unless this member is the sequencer.
+    pub fn assign_slot(&mut self, request: SlotRequest, ctx: GroupCtx<'_, '_>) -> Option<Slot> {
+        let group = &mut self.group;
+        if group.role != Role::Leader {
             return None;
         }
         let mut row = None;
-        if let Some((write, key, change)) = wish.write {
-            let unseen = log
+        if let Some((write, key, change)) = request.write {
+            let concurrent = group
                 .log
-                .range(log.length().min(wish.seen) as usize..log.log.len());
-            let mut first = None;
-            for entry in unseen {
+                .range(group.length().min(request.applied) as usize..group.log.len());
+            let mut first_conflict = None;
+            for entry in concurrent {
                 match entry.row {
-                    Some(row) if row.op == wish.op => {
-                        let (at, against) = (entry.position, None);
-                        return Some(Placed { at, against });
+                    Some(row) if row.op == request.op => {
+                        let (position, conflict) = (entry.position, None);
+                        return Some(Slot { position, conflict });
                     }
-                    Some(row) if row.key == key => first = first.or(Some(row.write)),
+                    Some(row) if row.key == key => {
+                        first_conflict = first_conflict.or(Some(row.write))
+                    }
                     _ => {}
                 }
             }
-            if first.is_some() {
-                let (at, against) = (log.last(), first);
-                return Some(Placed { at, against });
+            if first_conflict.is_some() {
+                let (position, conflict) = (group.last(), first_conflict);
+                return Some(Slot { position, conflict });
             }
             row = Some(Row {
                 key,
                 change,
-                value: log.value_of(key, change, wish.op, ctx),
+                value: group.value_of(key, change, request.op, ctx),
                 evaluated: true,
                 write,
-                op: wish.op,
+                op: request.op,
                 idempotency_key: None,
             });
         }
-        let index = log.append(row, ctx);
-        log.shorten_turn(wish.waited_us);
-        let (at, against) = (log.position(index), None);
-        Some(Placed { at, against })
+        let index = group.append(row, ctx);
+        group.shorten_brief_wait(request.waited_us);
+        let (position, conflict) = (group.position(index), None);
+        Some(Slot { position, conflict })
     }
 
-    /// Whether a place is final: `Some(false)` if another leader's log has something else there.
-    pub fn stands(&self, at: Position) -> Option<bool> {
-        (at.index <= self.log.committed).then(|| self.log.position(at.index) == at)
+    /// Whether the entry at `position` is the committed one. `None` while that index is not committed.
+    pub fn is_committed(&self, position: Position) -> Option<bool> {
+        (position.index <= self.group.committed)
+            .then(|| self.group.position(position.index) == position)
     }
 
-    /// Shows an entry that this member has asked for, as soon as everything before it is shown. It need not be
-    /// applied here again. Returns whether the entry is shown.
-    pub fn show_own(&mut self, at: Position, ctx: GroupCtx<'_, '_>) -> bool {
-        if self.log.ready + 1 == at.index {
-            self.log.ready_up_to(at.index, ctx);
+    /// Makes one of this member's own entries visible as soon as all earlier ones are, without the apply delay. Returns whether
+    /// it is visible.
+    pub fn apply_own_entry(&mut self, position: Position, ctx: GroupCtx<'_, '_>) -> bool {
+        if self.group.ready + 1 == position.index {
+            self.group.ready_up_to(position.index, ctx);
         }
-        self.log.applied >= at.index
+        self.group.applied >= position.index
     }
 
-    /// Answers a read with what this member shows.
+    /// Answers a read from this member's applied state.
     pub fn read(&mut self, op: OpId, keys: KeySet, ctx: GroupCtx<'_, '_>) {
-        self.log.read(Read::new(op, keys, false, None), ctx);
+        self.group.read(Read::new(op, keys, false, None), ctx);
     }
 
-    /// Call this after every other event. The member that keeps the order tells the others at once how much of the
-    /// log is final. If it can't reach a majority, it stops leading.
-    pub(crate) fn mind(&mut self, ctx: GroupCtx<'_, '_>) {
-        let log = &mut self.log;
-        if let Some(shared) = &mut self.shared {
-            shared.mind(log, ctx);
+    /// Call this after every event. The sequencer announces new commits at once, and steps down if it can't reach a majority.
+    pub(crate) fn after_event(&mut self, ctx: GroupCtx<'_, '_>) {
+        let group = &mut self.group;
+        if let Some(shared_acks) = &mut self.shared_acks {
+            shared_acks.after_event(group, ctx);
         }
-        if log.role != Role::Leader {
+        if group.role != Role::Leader {
             return;
         }
-        let heard = log.reached_by_majority(|progress| progress.heard.0, ctx.now.0);
+        let majority_heard_us =
+            group.reached_by_majority(|progress| progress.last_heard.0, ctx.now.0);
         if ctx.settings.options.waits_for_members != MemberWait::Majority {
-            self.with_majority_at = Some(LocalTime(heard));
+            self.majority_heard_at = Some(LocalTime(majority_heard_us));
         }
-        if heard.saturating_add(ctx.settings.failure_timeout_us as i64) <= ctx.now.0 {
-            self.with_majority_at = None;
-            log.step_down(ctx);
-            log.reset_leader(None);
-        } else if log.committed > self.told {
-            self.told = log.committed;
-            log.leading.beats += 1;
-            log.send_heartbeats(log.leading.beats, false, ctx);
+        if majority_heard_us.saturating_add(ctx.settings.failure_timeout_us as i64) <= ctx.now.0 {
+            self.majority_heard_at = None;
+            group.step_down(ctx);
+            group.reset_leader(None);
+        } else if group.committed > self.announced {
+            self.announced = group.committed;
+            group.leading.heartbeats += 1;
+            group.send_heartbeats(group.leading.heartbeats, false, ctx);
         }
     }
 }
 
-/// What any replica of the log does.
-impl OneOrder {
-    /// A member of a new system, on an empty disk.
+/// Events, which are forwarded to the log.
+impl TotalOrder {
     pub fn new(id: NodeId, structure: &Structure) -> Self {
-        OneOrder {
-            log: Group::new(id, PartitionId(0), structure),
-            told: 0,
-            shared: None,
-            with_majority_at: None,
+        TotalOrder {
+            group: Group::new(id, PartitionId(0), structure),
+            announced: 0,
+            shared_acks: None,
+            majority_heard_at: None,
         }
     }
 
-    /// A member that starts again from its disk.
     pub fn recover(id: NodeId, structure: &Structure, settings: &Settings, disk: &Logs) -> Self {
-        let mut order = OneOrder::new(id, structure);
+        let mut order = TotalOrder::new(id, structure);
         if let Some(disk) = disk.logs.first() {
-            order.log = Group::recover(id, PartitionId(0), structure, settings, disk);
+            order.group = Group::recover(id, PartitionId(0), structure, settings, disk);
         }
         order
     }
 
-    /// It starts, for the first time or again.
     pub fn on_start(&mut self, ctx: GroupCtx<'_, '_>) {
-        self.shared = ctx.settings.options.acks_to_all.then(Box::default);
-        self.with_majority_at = (self.log.epoch_at_restart == 0).then_some(ctx.now);
-        self.log.start(ctx);
+        self.shared_acks = ctx.settings.options.acks_to_all.then(Box::default);
+        self.majority_heard_at = (self.group.epoch_at_restart == 0).then_some(ctx.now);
+        self.group.start(ctx);
     }
 
-    /// Another member's message arrives.
     pub fn on_message(&mut self, from: NodeId, envelope: Envelope, ctx: GroupCtx<'_, '_>) {
-        if let (Body::Has { upto, awaited }, Some(shared)) = (&envelope.body, &mut self.shared) {
-            return shared.hear(from, *upto, *awaited);
+        if let (Body::PeerAck { upto, awaited }, Some(shared_acks)) =
+            (&envelope.body, &mut self.shared_acks)
+        {
+            return shared_acks.record_ack(from, *upto, *awaited);
         }
-        self.log.on_message(from, envelope, ctx);
+        self.group.on_message(from, envelope, ctx);
     }
 
-    /// The settings have changed.
     pub fn on_settings(&mut self, ctx: GroupCtx<'_, '_>) {
-        self.log.resume_applying(ctx);
+        self.group.resume_applying(ctx);
     }
 
-    /// A timer goes off.
     pub fn on_timer(&mut self, timer: Timer, ctx: GroupCtx<'_, '_>) {
-        self.log.on_timer(timer, ctx);
+        self.group.on_timer(timer, ctx);
     }
 
-    /// Something is on its disk.
     pub(crate) fn on_persisted(&mut self, change: LogChange, ctx: GroupCtx<'_, '_>) {
-        let what: WhatChanged = change.what;
-        self.log.on_persisted(what, ctx);
+        self.group.on_persisted(change.kind, ctx);
     }
 
-    /// What reads show, by key.
-    pub fn shown(&self) -> &[Held] {
-        &self.log.shown
+    /// The visible values, by key.
+    pub fn visible_values(&self) -> &[Held] {
+        &self.group.visible_values
     }
 
-    /// Asserts the invariants of its log.
     pub(crate) fn assert_invariants(&self) {
-        self.log.assert_invariants();
+        self.group.assert_invariants();
     }
 
-    /// Its log.
     pub fn view(&self) -> LogView {
-        self.log.view()
+        self.group.view()
     }
 }

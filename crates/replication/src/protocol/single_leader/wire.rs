@@ -1,18 +1,18 @@
-//! What replicas of one partition, and the failover manager, say to one another.
+//! The messages between the replicas of one partition and the failover managers. An epoch is Raft's term.
 
 use std::sync::Arc;
 
 use smallvec::SmallVec;
 
+use super::in_sync_set::InSync;
 use super::log::Entry;
-use super::replication::in_sync::InSync;
 use crate::primitives::ids::{NodeId, OpId, PartitionId, Position};
 use crate::primitives::rng::Topic;
 use crate::primitives::time::LocalTime;
 use crate::protocol::Message;
 use crate::trace::{Carries, MessageKind};
 
-/// A message between them, with its partition and epoch.
+/// A message, with its partition and the sender's epoch.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Envelope {
     pub(super) partition: PartitionId,
@@ -22,81 +22,86 @@ pub struct Envelope {
 
 #[derive(Clone, Debug, PartialEq)]
 pub(super) enum Body {
-    /// These come after `previous`.
+    /// Log entries that follow `previous`. `attempt` counts retransmissions.
     Append {
         previous: Position,
         entries: SmallVec<Entry, 1>,
         committed: u32,
         attempt: u32,
-        /// Whether reads append no-ops. Then each needs a topic of its own, or all would have the same delay.
+        /// Whether reads append no-ops. Then each needs its own [`Topic`], or all would draw the same delay.
         has_many_no_ops: bool,
     },
-    /// The whole log up to here, as one state. You need entries that I can no longer send one by one.
+    /// The leader's applied state, for a follower that needs trimmed entries.
     Snapshot {
         entries: Arc<[Entry]>,
         committed: u32,
         attempt: u32,
     },
-    /// My log matches yours up to here.
-    Ack { upto: Reached, repeats: u32 },
-    /// To the other followers: I have your leader's log up to here on disk. The leader adds whom it waits for, as bits.
-    Has {
+    /// The follower's log matches the leader's up to here.
+    Ack { upto: LogProgress, repeats: u32 },
+    /// With `acks_to_all`, to the other followers: the sender has persisted the leader's log up to here. The leader adds the
+    /// members that it waits for, as a bitmask.
+    PeerAck {
         upto: Position,
         awaited: Option<u16>,
     },
-    /// To a candidate: I have these entries after the end of your log.
-    Rest {
+    /// To a candidate: the entries after the end of its log.
+    CatchUp {
         previous: Position,
         entries: Arc<[Entry]>,
     },
-    /// My log differs from yours at that point. Try after this index. `asks`: I have just started, send me the rest.
+    /// The logs differ at `previous`, so the leader should resume after `try_after`. With `is_catch_up`, a restarted follower
+    /// sends this on its own.
     Reject {
         try_after: u32,
-        asks: bool,
+        is_catch_up: bool,
         repeats: u32,
     },
-    /// I am alive.
+    /// The leader is alive.
     Heartbeat {
-        pulse: Pulse,
+        heartbeat: HeartbeatId,
         committed: u32,
-        /// How many entries a replica shows that does not lag.
+        /// How many entries a follower must have applied to have no lag.
         newest: u32,
         /// Whether the follower has to answer.
-        answer: bool,
-        /// The in-sync set, if the receiver has to keep it.
+        needs_ack: bool,
+        /// The in-sync set, if the receiver has to store it.
         in_sync: Option<InSync>,
-        /// When the latest heartbeat that a majority has answered was sent: see `rejoin.rs`.
+        /// The send time of the latest heartbeat that a majority has acknowledged: see `rejoin.rs`.
         confirmed: LocalTime,
     },
-    /// I have heard this heartbeat, and keep this in-sync set on disk.
-    Alive(Pulse, InSync),
-    /// Do you miss the leader too? This changes no epoch. In Raft's election, it names the end of my log.
+    /// Acknowledges a heartbeat, and reports the in-sync set on the sender's disk.
+    Alive(HeartbeatId, InSync),
+    /// Asks whether the receiver has lost the leader too, without changing any epoch. In Raft's election, `last` is the end of
+    /// the sender's log.
     PreVoteRequest { round: u32, last: Option<Position> },
-    /// I do.
+    /// Grants a pre-vote.
     PreVote { round: u32 },
-    /// How much do I have to show before I answer this read?
+    /// A follower asks up to where it must apply the log before it answers this read.
     AskReadIndex(OpId),
-    /// This much. A majority has confirmed that I lead.
+    /// The leader's answer, after a majority has confirmed that it leads.
     ReadIndex(OpId, Position),
-    /// Promise me this epoch. In Raft's election: unless your log is newer than mine, which ends here.
+    /// Requests a vote for the envelope's epoch. In Raft's election, `last` is the end of the candidate's log, and a voter with a
+    /// newer log refuses.
     VoteRequest {
         last: Option<Position>,
         /// Whether an operator wants this change of leader.
         is_ordered: bool,
     },
-    /// Does this replica still run? A manager passes its leader's question on, and the replica's answer back.
-    Session { of: NodeId, number: u32 },
-    /// I promise the epoch, and have that on disk. This is the end of my log.
+    /// Checks whether `replica` is alive. A manager relays the leader's query, and the replica's answer.
+    Session { replica: NodeId, number: u32 },
+    /// Grants a vote, which is already on disk. `last` is the end of the voter's log.
     Vote { last: Position, in_sync: InSync },
-    /// Lead this epoch. This is the in-sync set by which you were chosen.
+    /// Makes the receiver the leader of the epoch, with the in-sync set by which it was chosen.
     Appoint(InSync),
-    /// This replica has all that I have, and is to lead from now on.
+    /// A switchover: this replica has the leader's whole log, and is to lead next.
     HandOver(NodeId),
     /// There is a higher epoch: the envelope's.
     Deposed { count: u32 },
-    /// The manager: how far are you?
+    /// A manager asks for the end of the log.
     Inspect { round: u32 },
-    /// This is the end of my log, and whether I lead. In round 0, nobody has asked: I have just restarted.
+    /// Reports the end of the log, and whether the sender leads. Round 0 is unsolicited: the sender has restarted, or has lost
+    /// the leader lock.
     Inspected {
         round: u32,
         last: Position,
@@ -105,8 +110,8 @@ pub(super) enum Body {
 }
 
 impl Body {
-    /// Whether it counts whatever the epochs of its sender and its receiver are.
-    pub(super) fn is_of_any_epoch(&self) -> bool {
+    /// Whether the message is valid regardless of the epochs of its sender and its receiver.
+    pub(super) fn is_valid_in_any_epoch(&self) -> bool {
         matches!(
             self,
             Body::Inspect { .. }
@@ -116,8 +121,8 @@ impl Body {
         )
     }
 
-    /// Whether its sender leads, or wants to. Such a sender stops if it is told of a higher epoch.
-    pub(super) fn wants_a_follower(&self) -> bool {
+    /// Whether the sender leads, or wants to. Such a sender stops if it is told of a higher epoch.
+    pub(super) fn claims_leadership(&self) -> bool {
         matches!(
             self,
             Body::Append { .. }
@@ -131,10 +136,10 @@ impl Body {
 
 /// How far a follower's log matches its leader's: in memory, on disk, and visible to reads.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub(super) struct Reached {
+pub(super) struct LogProgress {
     /// On disk.
     pub(super) persisted: Position,
-    /// What the setting in force calls acknowledged.
+    /// Whichever of the three the setting `ack_when` counts.
     pub(super) acknowledged: Position,
     /// In memory.
     pub(super) received: u32,
@@ -142,16 +147,16 @@ pub(super) struct Reached {
     pub(super) applied: u32,
 }
 
-/// Which heartbeat it is.
+/// Identifies a heartbeat.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub(super) struct Pulse {
-    /// Its number, among the regular ones or among those sent for a read.
+pub(super) struct HeartbeatId {
+    /// The sequence number. Regular heartbeats and those for reads are counted separately.
     pub(super) number: u32,
-    /// Whether it was sent for a read that waits to be confirmed.
+    /// Whether the heartbeat was sent to confirm a read.
     pub(super) for_read: bool,
-    /// Its number among all of this leader's.
+    /// The sequence number among all heartbeats of this leader.
     pub(super) round: u32,
-    /// When it was sent, by the leader's clock.
+    /// The send time, by the leader's clock.
     pub(super) sent: LocalTime,
 }
 
@@ -169,7 +174,7 @@ const REPEAT_BITS: u32 = 12;
 
 /// The attempt number of a follower's answer. A message's loss is drawn from its topic. So an answer that names the same
 /// index again, or in another epoch, needs another number, or it would be lost each time if it was lost once.
-fn repeated(epoch: u32, repeats: u32) -> u32 {
+fn answer_attempt(epoch: u32, repeats: u32) -> u32 {
     (epoch << REPEAT_BITS) | (repeats % (1 << REPEAT_BITS))
 }
 
@@ -178,16 +183,17 @@ impl Message for Envelope {
         match self.body {
             Body::Append { .. } => MessageKind::Append,
             Body::Snapshot { .. } => MessageKind::Snapshot,
-            Body::Ack { .. } | Body::Has { .. } | Body::Reject { .. } | Body::Deposed { .. } => {
-                MessageKind::Ack
-            }
+            Body::Ack { .. }
+            | Body::PeerAck { .. }
+            | Body::Reject { .. }
+            | Body::Deposed { .. } => MessageKind::Ack,
             Body::Heartbeat { .. } => MessageKind::Heartbeat,
             Body::Alive(..) | Body::Session { .. } => MessageKind::Alive,
             Body::VoteRequest { .. } | Body::PreVoteRequest { .. } => MessageKind::VoteRequest,
             Body::Vote { .. } | Body::PreVote { .. } => MessageKind::Vote,
             Body::Appoint(_) | Body::HandOver(_) => MessageKind::Appoint,
             Body::Inspect { .. } | Body::AskReadIndex(_) => MessageKind::Inspect,
-            Body::Inspected { .. } | Body::ReadIndex(..) | Body::Rest { .. } => {
+            Body::Inspected { .. } | Body::ReadIndex(..) | Body::CatchUp { .. } => {
                 MessageKind::Inspected
             }
         }
@@ -228,18 +234,18 @@ impl Message for Envelope {
                 entries, attempt, ..
             } => counted(entries.len() as u32, *attempt),
             Body::Ack { upto, repeats } => {
-                counted(upto.persisted.index, repeated(self.epoch, *repeats))
+                counted(upto.persisted.index, answer_attempt(self.epoch, *repeats))
             }
             Body::Reject {
                 try_after, repeats, ..
-            } => counted(*try_after, repeated(self.epoch, *repeats)),
-            Body::Heartbeat { pulse, .. } | Body::Alive(pulse, _) => {
-                let kind = if pulse.for_read { FOR_READ } else { 0 };
-                counted(pulse.number, self.epoch | kind)
+            } => counted(*try_after, answer_attempt(self.epoch, *repeats)),
+            Body::Heartbeat { heartbeat, .. } | Body::Alive(heartbeat, _) => {
+                let kind = if heartbeat.for_read { FOR_READ } else { 0 };
+                counted(heartbeat.number, self.epoch | kind)
             }
-            Body::Has { upto, .. } => counted(upto.index, repeated(self.epoch, 0)),
-            Body::Session { of, number } => counted(*number, SESSION | u32::from(of.0)),
-            Body::Rest { .. } => counted(self.epoch, 0),
+            Body::PeerAck { upto, .. } => counted(upto.index, answer_attempt(self.epoch, 0)),
+            Body::Session { replica, number } => counted(*number, SESSION | u32::from(replica.0)),
+            Body::CatchUp { .. } => counted(self.epoch, 0),
             Body::Deposed { count } => counted(*count, 0),
             Body::VoteRequest { .. } | Body::Vote { .. } | Body::Appoint(_) | Body::HandOver(_) => {
                 counted(self.epoch, 0)
@@ -256,33 +262,35 @@ impl Message for Envelope {
     }
 
     fn carries(&self) -> Carries {
-        let of_partition = Carries {
+        let base = Carries {
             partition: Some(self.partition),
             ..Carries::default()
         };
         let upto = |position: &Position| Carries {
             upto: Some(*position),
-            ..of_partition
+            ..base
         };
         let entries = |entries: &[Entry]| Carries {
             from: entries.first().map(|entry| entry.position),
             upto: entries.last().map(|entry| entry.position),
             write: entries.iter().rev().find_map(Entry::write),
             entries: entries.len().min(usize::from(u16::MAX)) as u16,
-            ..of_partition
+            ..base
         };
         match &self.body {
-            Body::Append { entries: some, .. } => entries(some),
-            Body::Snapshot { entries: all, .. } | Body::Rest { entries: all, .. } => entries(all),
-            Body::Ack { upto: reached, .. } => upto(&reached.acknowledged),
-            Body::Has { upto: last, .. }
+            Body::Append { entries: batch, .. } => entries(batch),
+            Body::Snapshot { entries: all, .. } | Body::CatchUp { entries: all, .. } => {
+                entries(all)
+            }
+            Body::Ack { upto: progress, .. } => upto(&progress.acknowledged),
+            Body::PeerAck { upto: last, .. }
             | Body::Vote { last, .. }
             | Body::Inspected { last, .. } => upto(last),
             Body::AskReadIndex(op) | Body::ReadIndex(op, _) => Carries {
                 op: Some(*op),
-                ..of_partition
+                ..base
             },
-            _ => of_partition,
+            _ => base,
         }
     }
 

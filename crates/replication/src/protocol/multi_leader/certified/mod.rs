@@ -1,19 +1,19 @@
-//! Many leaders that refuse a conflicting write, as Galera and MySQL Group Replication do.
+//! Certification-based replication: many leaders that refuse a conflicting write, as Galera and MySQL Group Replication do.
 //!
-//! Each region's leader takes writes. All writes get a place in one order, and the places decide: if two leaders
-//! write to the same key and neither knows of the other's write, the first one stands and the second one is refused.
-//! A leader says "done" once the place of a write is final. The others apply the write later, so their reads may
-//! still be old. A read can wait for everything that was certified before it (`reads.leader`: `confirmed`).
+//! Each region's leader accepts writes, and asks one member, the *sequencer*, for a *slot* in a total order. Of two concurrent
+//! writes to one key, the first in that order commits and the second is refused. A leader acknowledges a write once its slot is
+//! final. The others apply the write later, so their reads may be stale. A read can wait for everything that was certified before
+//! it (`reads.leader`: `confirmed`).
 //!
 //! A member that can't reach a majority refuses everything, once it has noticed. With `minority_reads` it still answers reads.
 //!
 //! What this leaves out:
 //! - A write is one operation on one key, and not a transaction on many rows.
-//! - One replica in each region takes writes. In real systems, each replica may.
-//! - One member keeps the order and checks each write. In real systems, each member does, with the same result. So
-//!   here a write takes two round trips if another member keeps the order, and else one. With `acks_to_all` and
-//!   `no_head_start`, it takes one and a half at every member.
-//! - A place is final once a majority has it on disk.
+//! - One replica in each region accepts writes. In real systems, each replica may.
+//! - Only the sequencer checks each write. In real systems, each member does, with the same result. So here a write takes one
+//!   round trip at the sequencer, and two elsewhere. With `acks_to_all` and `no_head_start`, it takes one and a half at every
+//!   member.
+//! - A slot is final once a majority has it on disk.
 
 mod relay;
 
@@ -22,7 +22,7 @@ use crate::primitives::ids::{
     Change as Edit, KeyId, KeySet, NodeId, OpId, PartitionId, RegionId, Version, WriteId,
 };
 use crate::primitives::time::LocalTime;
-use crate::protocol::single_leader::total_order::{OneOrder, Placed, Wish};
+use crate::protocol::single_leader::total_order::{Slot, SlotRequest, TotalOrder};
 use crate::protocol::single_leader::{LogChange, SingleLeader};
 use crate::protocol::{Ctx, Effect, Reply};
 use crate::scenario::LeaderReads;
@@ -30,44 +30,44 @@ use crate::trace::{Kept, Kind};
 use crate::view::{NodeView, Role};
 use relay::Links;
 
-/// A member's part.
+/// One member of the group.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Certified {
     id: NodeId,
-    order: OneOrder,
-    /// What its clients wait for, oldest first.
-    open: Vec<Open>,
-    /// In which epoch it last asked for places.
+    order: TotalOrder,
+    /// The operations that its clients wait for, oldest first.
+    pending: Vec<PendingOp>,
+    /// The sequencer's epoch in which slots were last requested.
     epoch: u32,
-    /// If members relay messages.
+    /// Only if members relay messages: see `relay.rs`.
     links: Option<Box<Links>>,
 }
 
-/// An operation that needs a place.
+/// An operation that needs a slot.
 #[derive(Clone, Copy, Debug, PartialEq)]
-struct Open {
-    wish: Wish,
+struct PendingOp {
+    request: SlotRequest,
     /// What a read asks for.
     keys: KeySet,
     since: LocalTime,
-    /// How often it has asked.
+    /// How many requests for a slot were sent.
     attempts: u32,
-    /// If it is tried again after a conflict: how often it had asked before. Otherwise 0.
+    /// For a retry after a conflict: how many requests came before it. Otherwise 0.
     refused_attempts: u32,
-    /// Whether an answer may still come.
-    is_asked: bool,
-    placed: Option<Placed>,
+    /// Whether an answer to the last request may still come.
+    awaits_answer: bool,
+    slot: Option<Slot>,
 }
 
-impl Open {
+impl PendingOp {
     fn key(&self) -> Option<KeyId> {
-        self.wish.write.map(|(_, key, _)| key)
+        self.request.write.map(|(_, key, _)| key)
     }
 }
 
 type MemberCtx<'a, 'b> = &'a mut Ctx<'b, MultiLeader>;
 
-/// Lets the log do something, and passes its effects on.
+/// Runs `act` with a context for the single-leader log, and wraps the effects that it queues as this member's.
 fn with_log<T>(ctx: MemberCtx<'_, '_>, act: impl FnOnce(&mut Ctx<'_, SingleLeader>) -> T) -> T {
     let mut effects = Vec::new();
     let result = act(&mut Ctx {
@@ -93,18 +93,18 @@ fn with_log<T>(ctx: MemberCtx<'_, '_>, act: impl FnOnce(&mut Ctx<'_, SingleLeade
 /// How long a message usually takes between the two regions that are nearest to each other.
 fn shortest_trip_us(ctx: &Ctx<'_, MultiLeader>) -> u64 {
     let (network, regions) = (&ctx.settings.network, ctx.structure.regions);
-    let pairs = (0..regions).flat_map(|one| (0..one).map(move |other| (one, other)));
+    let pairs = (0..regions).flat_map(|from| (0..from).map(move |to| (from, to)));
     let distances =
-        pairs.map(|(one, other)| network.distance_us(RegionId(one), RegionId(other), regions));
+        pairs.map(|(from, to)| network.distance_us(RegionId(from), RegionId(to), regions));
     distances.min().unwrap_or(0) + network.peer.at(u64::MAX / 2)
 }
 
 impl Certified {
-    pub(super) fn new(id: NodeId, order: OneOrder) -> Self {
+    pub(super) fn new(id: NodeId, order: TotalOrder) -> Self {
         Certified {
             id,
             order,
-            open: Vec::new(),
+            pending: Vec::new(),
             epoch: 0,
             links: None,
         }
@@ -127,7 +127,7 @@ impl Certified {
             _ => (neighbour, message),
         };
         let links = self.links.as_mut();
-        if links.is_some_and(|links| links.hear(neighbour, from, ctx.now)) {
+        if links.is_some_and(|links| links.on_message(neighbour, from, ctx.now)) {
             ctx.note(Kind::Standby {
                 node: self.id,
                 partition: PartitionId(0),
@@ -140,26 +140,26 @@ impl Certified {
             Body::Log(envelope) => {
                 with_log(ctx, |ctx| self.order.on_message(from, *envelope, ctx));
             }
-            Body::Certify(wish) => {
-                if let Some(placed) = with_log(ctx, |ctx| self.order.place(wish, ctx)) {
-                    let body = Body::Certified(wish.op, placed);
-                    ctx.send(from, Envelope::of_place(wish.op, topic.attempt, body));
+            Body::Certify(request) => {
+                if let Some(slot) = with_log(ctx, |ctx| self.order.assign_slot(request, ctx)) {
+                    let body = Body::Certified(request.op, slot);
+                    ctx.send(from, Envelope::of_slot(request.op, topic.attempt, body));
                 }
             }
-            Body::Certified(op, placed) => self.hear(op, topic.attempt, placed),
+            Body::Certified(op, slot) => self.on_slot(op, topic.attempt, slot),
             Body::Replicate { .. }
             | Body::Replicated { .. }
             | Body::Keepalive
             | Body::Relayed { .. } => {}
         }
-        self.go_on(ctx);
+        self.advance(ctx);
     }
 
     pub(super) fn on_settings(&mut self, ctx: MemberCtx<'_, '_>) {
-        let shown = self.order.shown_upto();
+        let applied = self.order.applied();
         with_log(ctx, |ctx| self.order.on_settings(ctx));
-        if self.order.shown_upto() > shown {
-            self.go_on(ctx);
+        if self.order.applied() > applied {
+            self.advance(ctx);
         }
     }
 
@@ -167,27 +167,27 @@ impl Certified {
         match timer {
             Timer::Log(timer) => with_log(ctx, |ctx| self.order.on_timer(timer, ctx)),
             Timer::Certify(op) => {
-                let mut open = self.open.iter_mut();
-                if let Some(open) = open.find(|open| open.wish.op == op) {
-                    open.is_asked = false;
+                let mut pending = self.pending.iter_mut();
+                if let Some(pending) = pending.find(|pending| pending.request.op == op) {
+                    pending.awaits_answer = false;
                 }
             }
             Timer::Keepalive => self
                 .links
                 .iter_mut()
                 .for_each(|links| links.send_keepalives(ctx)),
-            Timer::Resend(_) | Timer::Show(_) | Timer::Rejoin => {}
+            Timer::Resend(_) | Timer::Apply(_) | Timer::Rejoin => {}
         }
-        self.go_on(ctx);
+        self.advance(ctx);
     }
 
     pub(super) fn on_persisted(&mut self, change: LogChange, ctx: MemberCtx<'_, '_>) {
         with_log(ctx, |ctx| self.order.on_persisted(change, ctx));
-        self.go_on(ctx);
+        self.advance(ctx);
     }
 
-    /// A client writes, or reads these keys.
-    pub(super) fn take(
+    /// Handles a client's write, or a read of `keys` if `write` is `None`.
+    pub(super) fn on_request(
         &mut self,
         op: OpId,
         write: Option<(WriteId, KeyId, Edit)>,
@@ -207,21 +207,21 @@ impl Certified {
         if write.is_none() && ctx.settings.leader_reads != LeaderReads::Confirmed {
             return with_log(ctx, |ctx| self.order.read(op, keys, ctx));
         }
-        self.open.push(Open {
-            wish: Wish {
+        self.pending.push(PendingOp {
+            request: SlotRequest {
                 op,
                 write,
-                seen: 0,
+                applied: 0,
                 waited_us: 0,
             },
             keys,
             since: ctx.now,
             attempts: 0,
             refused_attempts: 0,
-            is_asked: false,
-            placed: None,
+            awaits_answer: false,
+            slot: None,
         });
-        self.go_on(ctx);
+        self.advance(ctx);
     }
 
     pub(super) fn assert_invariants(&self) {
@@ -241,7 +241,7 @@ impl Certified {
                 _ => Role::Follower,
             },
             logs: vec![log],
-            held: self.order.shown().to_vec(),
+            held: self.order.visible_values().to_vec(),
             siblings: Vec::new(),
             hints: Vec::new(),
             waiting: Vec::new(),
@@ -249,146 +249,152 @@ impl Certified {
     }
 }
 
-/// How its clients' operations get their places.
+/// Getting slots for clients' operations.
 impl Certified {
-    /// Takes an answer, unless it has one from a later epoch. A member that answered in an earlier epoch may have
-    /// been cut off from the others.
-    fn hear(&mut self, op: OpId, attempt: u32, placed: Placed) {
-        let mut open = self.open.iter_mut();
-        if let Some(open) = open.find(|open| open.wish.op == op)
-            && attempt > open.refused_attempts
-            && open
-                .placed
-                .is_none_or(|before| before.at.epoch <= placed.at.epoch)
+    /// Records the sequencer's answer, unless one from a later epoch is known. The sequencer of an earlier epoch may have been
+    /// cut off from the others.
+    fn on_slot(&mut self, op: OpId, attempt: u32, slot: Slot) {
+        let mut pending = self.pending.iter_mut();
+        if let Some(pending) = pending.find(|pending| pending.request.op == op)
+            && attempt > pending.refused_attempts
+            && pending
+                .slot
+                .is_none_or(|before| before.position.epoch <= slot.position.epoch)
         {
             debug_assert!(
-                open.attempts > 0,
+                pending.attempts > 0,
                 "an operation gets a place only after it has asked for one"
             );
-            open.placed = Some(placed);
+            pending.slot = Some(slot);
         }
     }
 
-    /// Looks at all open operations: a place may be final, or has to be asked for.
-    fn go_on(&mut self, ctx: MemberCtx<'_, '_>) {
-        with_log(ctx, |ctx| self.order.mind(ctx));
-        if let Some((_, epoch)) = self.order.keeper()
+    /// Answers the pending operations whose slots are final, and requests slots for the others.
+    fn advance(&mut self, ctx: MemberCtx<'_, '_>) {
+        with_log(ctx, |ctx| self.order.after_event(ctx));
+        if let Some((_, epoch)) = self.order.sequencer()
             && epoch != self.epoch
         {
             debug_assert!(epoch > self.epoch, "the epoch of the order never decreases");
             self.epoch = epoch;
-            self.open.iter_mut().for_each(|open| open.is_asked = false);
+            self.pending
+                .iter_mut()
+                .for_each(|pending| pending.awaits_answer = false);
         }
-        let mut place = 0;
-        while let Some(open) = self.open.get(place).copied() {
-            // Its client has given up.
-            let is_over =
-                ctx.now.0.saturating_sub(open.since.0) > ctx.settings.client_timeout_us as i64;
-            let is_retried = !is_over && self.is_retried(open, ctx);
+        let mut index = 0;
+        while let Some(pending) = self.pending.get(index).copied() {
+            let has_client_given_up =
+                ctx.now.0.saturating_sub(pending.since.0) > ctx.settings.client_timeout_us as i64;
+            let is_retried = !has_client_given_up && self.is_retried(pending, ctx);
             if is_retried
-                && open
-                    .placed
-                    .is_some_and(|placed| placed.at.index <= self.order.shown_upto())
+                && pending
+                    .slot
+                    .is_some_and(|slot| slot.position.index <= self.order.applied())
             {
-                self.open[place] = Open {
-                    refused_attempts: open.attempts,
-                    is_asked: false,
-                    placed: None,
-                    ..open
+                self.pending[index] = PendingOp {
+                    refused_attempts: pending.attempts,
+                    awaits_answer: false,
+                    slot: None,
+                    ..pending
                 };
                 continue;
             }
-            if is_over || !is_retried && self.answer(open, ctx) {
-                self.open.remove(place);
-                ctx.cancel_timer(Timer::Certify(open.wish.op));
+            if has_client_given_up || !is_retried && self.answer(pending, ctx) {
+                self.pending.remove(index);
+                ctx.cancel_timer(Timer::Certify(pending.request.op));
                 continue;
             }
-            // This is like a lock on the row: each of its own writes to a key waits for the one before, and sees it.
-            let mut before = self.open[..place].iter();
-            let must_wait = open.key().is_some() && before.any(|other| other.key() == open.key());
-            if !open.is_asked && !must_wait {
-                self.ask(place, ctx);
+            // Like a row lock: each of this member's writes to a key waits for the one before, and sees it.
+            let mut earlier = self.pending[..index].iter();
+            let must_wait =
+                pending.key().is_some() && earlier.any(|other| other.key() == pending.key());
+            if !pending.awaits_answer && !must_wait {
+                self.request_slot(index, ctx);
             }
-            place += 1;
+            index += 1;
         }
         if let Some(links) = &self.links {
             links.add_detours(ctx);
         }
     }
 
-    /// Whether a write has lost its first conflict for good, and is tried again once this member shows the winner.
-    fn is_retried(&self, open: Open, ctx: MemberCtx<'_, '_>) -> bool {
-        let has_lost =
-            |placed: Placed| placed.against.is_some() && self.order.stands(placed.at) == Some(true);
+    /// Whether a write has lost its first conflict for good, and is retried once this member has applied the winner.
+    fn is_retried(&self, pending: PendingOp, ctx: MemberCtx<'_, '_>) -> bool {
+        let has_lost = |slot: Slot| {
+            slot.conflict.is_some() && self.order.is_committed(slot.position) == Some(true)
+        };
         ctx.settings.options.retries_conflicts
-            && open.refused_attempts == 0
-            && open.placed.is_some_and(has_lost)
+            && pending.refused_attempts == 0
+            && pending.slot.is_some_and(has_lost)
     }
 
-    fn ask(&mut self, place: usize, ctx: MemberCtx<'_, '_>) {
-        let Some((keeper, _)) = self.order.keeper() else {
+    fn request_slot(&mut self, index: usize, ctx: MemberCtx<'_, '_>) {
+        let Some((sequencer, _)) = self.order.sequencer() else {
             return;
         };
-        let shown = self.order.shown_upto();
-        let open = &mut self.open[place];
-        let is_first = open.attempts == open.refused_attempts;
+        let applied = self.order.applied();
+        let pending = &mut self.pending[index];
+        let is_first = pending.attempts == pending.refused_attempts;
         if is_first {
-            open.wish.seen = shown;
+            pending.request.applied = applied;
         }
-        open.wish.waited_us = (ctx.now.0 - open.since.0).max(0) as u64;
-        open.attempts += 1;
-        open.is_asked = true;
-        let (wish, attempt) = (open.wish, open.attempts);
+        pending.request.waited_us = (ctx.now.0 - pending.since.0).max(0) as u64;
+        pending.attempts += 1;
+        pending.awaits_answer = true;
+        let (request, attempt) = (pending.request, pending.attempts);
         // Between two members, each write takes one round trip anyway.
-        if is_first && ctx.settings.options.no_head_start && self.order.members() > 2 {
-            return ctx.set_timer(Timer::Certify(wish.op), shortest_trip_us(ctx));
+        if is_first && ctx.settings.options.no_head_start && self.order.member_count() > 2 {
+            return ctx.set_timer(Timer::Certify(request.op), shortest_trip_us(ctx));
         }
-        ctx.set_timer(Timer::Certify(wish.op), ctx.settings.failure_timeout_us);
-        if keeper == self.id {
-            if let Some(placed) = with_log(ctx, |ctx| self.order.place(wish, ctx)) {
-                self.hear(wish.op, attempt, placed);
+        ctx.set_timer(Timer::Certify(request.op), ctx.settings.failure_timeout_us);
+        if sequencer == self.id {
+            if let Some(slot) = with_log(ctx, |ctx| self.order.assign_slot(request, ctx)) {
+                self.on_slot(request.op, attempt, slot);
             }
         } else {
-            let envelope = Envelope::of_place(wish.op, attempt, Body::Certify(wish));
-            ctx.send(keeper, envelope);
+            let envelope = Envelope::of_slot(request.op, attempt, Body::Certify(request));
+            ctx.send(sequencer, envelope);
         }
     }
 
-    /// Answers the client, if the place is final. Returns whether it has.
-    fn answer(&mut self, open: Open, ctx: MemberCtx<'_, '_>) -> bool {
-        let Open {
-            wish, keys, placed, ..
-        } = open;
-        let (op, node) = (wish.op, self.id);
-        let Some(Placed { at, against }) = placed else {
+    /// Answers the client, if the slot is final. Returns whether it has.
+    fn answer(&mut self, pending: PendingOp, ctx: MemberCtx<'_, '_>) -> bool {
+        let PendingOp {
+            request,
+            keys,
+            slot,
+            ..
+        } = pending;
+        let (op, node) = (request.op, self.id);
+        let Some(Slot { position, conflict }) = slot else {
             return false;
         };
         let mut links = self.links.iter();
-        if self.order.stands(at) != Some(true)
-            || !links.all(|links| links.has_heard_all(open.since, ctx))
+        if self.order.is_committed(position) != Some(true)
+            || !links.all(|links| links.has_heard_all(pending.since, ctx))
         {
             return false;
         }
-        if let (Some((came, key, _)), Some(there)) = (wish.write, against) {
+        if let (Some((incoming, key, _)), Some(existing)) = (request.write, conflict) {
             let kept = Kept::Refused;
             ctx.note(Kind::Conflict {
                 node,
                 key,
-                there,
-                came,
+                there: existing,
+                came: incoming,
                 kept,
             });
             ctx.reply(op.client, Reply::Refused { op });
             return true;
         }
-        if !with_log(ctx, |ctx| self.order.show_own(at, ctx)) {
+        if !with_log(ctx, |ctx| self.order.apply_own_entry(position, ctx)) {
             return false;
         }
-        let Some((write, ..)) = wish.write else {
+        let Some((write, ..)) = request.write else {
             with_log(ctx, |ctx| self.order.read(op, keys, ctx));
             return true;
         };
-        acknowledge_write(node, op, (write, Version::Log(at)), ctx);
+        acknowledge_write(node, op, (write, Version::Log(position)), ctx);
         true
     }
 }

@@ -1,4 +1,4 @@
-//! Galera's answer to one broken link: after a short silence, a third member relays the messages.
+//! Message relaying, as in Galera: after a short silence on one link, a third member forwards its messages.
 //!
 //! Members send each other keepalives, so each knows which of its links work. A member answers a client only after it has heard
 //! from all the others, so a broken link stalls both of its ends until the detour is in use.
@@ -27,7 +27,7 @@ pub(super) struct Links {
 struct Peer {
     /// When a message last came over the link itself.
     heard_directly: LocalTime,
-    /// When one last came, over any route.
+    /// When a message last came over any route.
     heard: LocalTime,
 }
 
@@ -57,14 +57,22 @@ impl Links {
             ..Topic::counted(self.keepalives, PartitionId(0))
         };
         for other in ctx.structure.replicas().filter(|other| *other != self.id) {
-            let (life, body) = (Incarnation::FIRST, Body::Keepalive);
-            ctx.send(other, Envelope { life, topic, body });
+            let (incarnation, body) = (Incarnation::FIRST, Body::Keepalive);
+            ctx.send(
+                other,
+                Envelope {
+                    incarnation,
+                    topic,
+                    body,
+                },
+            );
         }
         ctx.set_timer(Timer::Keepalive, ctx.settings.heartbeat_us);
     }
 
-    /// A message of `author` has come over the link from `neighbour`. Returns whether it is the first one to take a detour.
-    pub(super) fn hear(&mut self, neighbour: NodeId, author: NodeId, now: LocalTime) -> bool {
+    /// Records a message of `author` that came over the link from `neighbour`. Returns whether it is the first one to take a
+    /// detour.
+    pub(super) fn on_message(&mut self, neighbour: NodeId, author: NodeId, now: LocalTime) -> bool {
         self.peers[usize::from(neighbour.0)] = Peer {
             heard_directly: now,
             heard: now,
@@ -75,14 +83,15 @@ impl Links {
         was_direct && peer.heard != peer.heard_directly
     }
 
-    /// Whether it has heard from every member since then, except those that are silent for long enough to be expelled.
+    /// Whether every member has been heard from since `since`, except those that are silent for long enough to be expelled.
     pub(super) fn has_heard_all(&self, since: LocalTime, ctx: MemberCtx<'_, '_>) -> bool {
         let expelled = LocalTime(ctx.now.0 - ctx.settings.failure_timeout_us as i64);
         self.others()
             .all(|(_, peer)| peer.heard >= since || peer.heard <= expelled)
     }
 
-    /// Sends a second copy of each message for a silent link through the member that was heard last. Call this once after every event.
+    /// Sends a second copy of each message for a silent link through the member that was heard last. Call this once after every
+    /// event.
     pub(super) fn add_detours(&self, ctx: MemberCtx<'_, '_>) {
         let silent_since = LocalTime(ctx.now.0 - ctx.settings.options.relay_after_us as i64);
         let is_silent =
@@ -97,13 +106,20 @@ impl Links {
                 && is_silent(*to)
                 && !matches!(message.body, Body::Relayed { .. })
             {
-                let (life, topic) = (message.life, message.topic);
+                let (incarnation, topic) = (message.incarnation, message.topic);
                 let body = Body::Relayed {
                     from: self.id,
                     to: *to,
                     message: Box::new(message.clone()),
                 };
-                ctx.send(via, Envelope { life, topic, body });
+                ctx.send(
+                    via,
+                    Envelope {
+                        incarnation,
+                        topic,
+                        body,
+                    },
+                );
             }
         }
     }

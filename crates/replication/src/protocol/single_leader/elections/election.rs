@@ -1,4 +1,4 @@
-//! How a replica becomes the leader: elected by a majority, or appointed by a failover manager.
+//! Leader election: a replica is elected by a majority, or appointed by a failover manager. An epoch is Raft's term.
 //!
 //! A majority can elect in two ways. By default a replica votes for the first candidate that asks, and reports its log.
 //! The winner then appoints the voter with the best log. In Raft's election, a replica refuses a candidate whose log is
@@ -10,16 +10,16 @@
 
 use super::lease::Lease;
 use crate::primitives::ids::{NodeId, Place, Position};
-use crate::protocol::single_leader::replication::in_sync::{Agreed, InSync};
+use crate::protocol::single_leader::in_sync_set::{InSync, InSyncAgreement};
 use crate::protocol::single_leader::{
-    Body, Candidacy, Group, GroupCtx, Leading, Progress, Timer, WhatChanged,
+    Body, CandidateState, ChangeKind, Group, GroupCtx, LeaderState, Progress, Timer,
 };
 use crate::scenario::{Promotion, Settings, Structure};
 use crate::trace::{DetailKind, Kind};
 use crate::view::Role;
 
-/// How long a winner wants to wait for the remaining votes: three times what a slow one takes, with its write to disk.
-/// `None` if the first majority decides.
+/// How long a winner waits for the remaining votes: three times what a slow one takes, including its disk write. `None` if the
+/// first majority decides.
 pub(crate) fn vote_wait_us(
     winner: NodeId,
     structure: &Structure,
@@ -32,7 +32,7 @@ pub(crate) fn vote_wait_us(
     })
 }
 
-/// The longest that it may wait. The voters must not start the next election meanwhile.
+/// The upper limit of [`vote_wait_us`]. The voters must not start the next election meanwhile.
 pub(crate) fn vote_wait_max_us(settings: &Settings) -> u64 {
     settings.failure_timeout_us / 4
 }
@@ -46,7 +46,7 @@ impl Group {
         self.campaign(false, ctx);
     }
 
-    /// An operator wants it to lead, so voters don't stick to their leader.
+    /// Starts an election on an operator's order, so that voters ignore `sticky_leader`.
     pub(crate) fn start_ordered_election(&mut self, ctx: GroupCtx<'_, '_>) {
         self.campaign(true, ctx);
     }
@@ -60,7 +60,7 @@ impl Group {
         self.role = Role::Candidate;
         self.candidate.round += 1;
         self.candidate.votes.clear();
-        self.candidate.has_vote_left = false;
+        self.candidate.has_unused_vote = false;
         self.candidate.in_sync = InSync::default();
         let (node, partition, epoch) = (self.id, self.partition, self.epoch);
         ctx.note(Kind::Suspected {
@@ -68,15 +68,15 @@ impl Group {
             partition,
             epoch,
         });
-        ctx.persist(self.change(WhatChanged::Promise { epoch, to: node }));
+        ctx.persist(self.change(ChangeKind::Vote { epoch, to: node }));
         let last = self.last_for_voters(ctx);
         for other in ctx.structure.replicas().filter(|other| *other != node) {
             self.send(other, Body::VoteRequest { last, is_ordered }, ctx);
         }
-        self.wait_for_leader(ctx);
+        self.restart_election_timer(ctx);
     }
 
-    /// The end of its log, if voters have to compare it with theirs.
+    /// The end of this log, if voters have to compare it with theirs.
     pub(crate) fn last_for_voters(&self, ctx: GroupCtx<'_, '_>) -> Option<Position> {
         (ctx.settings.options.raft_election || self.inherits_leader(ctx)).then(|| self.last())
     }
@@ -86,15 +86,16 @@ impl Group {
         last.is_some_and(|last| last < self.last())
     }
 
-    /// Promises an epoch to the first candidate that asks for it and is not refused, and to nobody else.
-    pub(crate) fn promise(
+    /// Votes for the first acceptable candidate of an epoch, and for no other.
+    pub(crate) fn on_vote_request(
         &mut self,
         candidate: NodeId,
         epoch: u32,
         last: Option<Position>,
         ctx: GroupCtx<'_, '_>,
     ) {
-        if epoch == self.epoch && !(self.candidate.has_vote_left && self.leader.is_none()) {
+        let can_still_vote = self.candidate.has_unused_vote && self.leader.is_none();
+        if epoch == self.epoch && !can_still_vote {
             if self.leader.is_none() && self.vote_wait_us(ctx).is_some() {
                 self.report_log_position(candidate, epoch, ctx);
             }
@@ -103,12 +104,13 @@ impl Group {
         self.observe_epoch(epoch, ctx);
         if self.is_ahead_of(last) {
             let inherits_leader = self.inherits_leader(ctx);
-            if let Some(last) = last.filter(|_| ctx.settings.options.catches_up || inherits_leader)
+            if let Some(last) = last
+                && (ctx.settings.options.catches_up || inherits_leader)
             {
-                self.offer_rest(candidate, last, ctx);
+                self.send_catch_up(candidate, last, ctx);
             }
             if !inherits_leader {
-                // Its own wait goes on, so that it soon stands itself.
+                // The election timer is not reset, so this replica soon becomes a candidate itself.
                 self.candidate.refused = Some(candidate);
                 return;
             }
@@ -117,15 +119,15 @@ impl Group {
             epoch == self.epoch && self.role == Role::Follower && self.leader.is_none(),
             "it has one vote in an epoch, and none once it stands or has a leader"
         );
-        self.candidate.has_vote_left = false;
-        ctx.persist(self.change(WhatChanged::Promise {
+        self.candidate.has_unused_vote = false;
+        ctx.persist(self.change(ChangeKind::Vote {
             epoch,
             to: candidate,
         }));
-        self.wait_for_leader(ctx);
+        self.restart_election_timer(ctx);
     }
 
-    /// The refusal since the last call, if there was one.
+    /// Takes the record of the vote that was refused since the last call, if any.
     pub(crate) fn take_refusal(&mut self) -> Option<DetailKind> {
         Some(DetailKind::VoteRefused {
             candidate: self.candidate.refused.take()?,
@@ -133,7 +135,7 @@ impl Group {
         })
     }
 
-    pub(crate) fn on_promise_persisted(
+    pub(crate) fn on_vote_persisted(
         &mut self,
         epoch: u32,
         candidate: NodeId,
@@ -146,7 +148,7 @@ impl Group {
             self.epoch_on_disk == epoch,
             "a vote is on disk before it counts"
         );
-        // The disk works in order: every entry of this log is on it too.
+        // Disk writes complete in order, so every entry of this log is persisted too.
         let (last, in_sync) = (self.last(), self.in_sync);
         if candidate == self.id {
             self.count_vote(candidate, epoch, (last, in_sync), ctx);
@@ -162,9 +164,10 @@ impl Group {
         (last, in_sync): (Position, InSync),
         ctx: GroupCtx<'_, '_>,
     ) {
-        let counts = self.role == Role::Candidate && epoch == self.epoch && self.leader.is_none();
-        let (has_won, wait_us) = (self.chosen(ctx).is_some(), self.vote_wait_us(ctx));
-        if !counts || has_won && wait_us.is_none() {
+        let is_current =
+            self.role == Role::Candidate && epoch == self.epoch && self.leader.is_none();
+        let (has_won, wait_us) = (self.best_voter(ctx).is_some(), self.vote_wait_us(ctx));
+        if !is_current || has_won && wait_us.is_none() {
             return;
         }
         debug_assert!(voter.0 < ctx.structure.nodes, "only replicas vote");
@@ -172,12 +175,12 @@ impl Group {
         self.candidate.in_sync = self.candidate.in_sync.max(in_sync);
         let catches_up = ctx.settings.options.catches_up && ctx.settings.options.raft_election
             || self.inherits_leader(ctx) && wait_us.is_none();
-        if catches_up && self.chosen(ctx).is_some() {
-            return self.wait_for_rest(ctx);
+        if catches_up && self.best_voter(ctx).is_some() {
+            return self.wait_for_catch_up(ctx);
         }
         match wait_us {
             None => self.end_election(ctx),
-            Some(wait_us) if !has_won && self.chosen(ctx).is_some() => {
+            Some(wait_us) if !has_won && self.best_voter(ctx).is_some() => {
                 let wait_us = wait_us.min(vote_wait_max_us(ctx.settings));
                 ctx.set_timer(Timer::Choose(self.partition), wait_us);
             }
@@ -185,7 +188,7 @@ impl Group {
         }
     }
 
-    /// A replica that has voted for a rival reports the end of its log. If that is newer, this election would pass it over.
+    /// Withdraws if a rival's voter reports a newer log, which this election would pass over.
     pub(crate) fn consider_withdrawing(&mut self, replica: NodeId, last: Position) {
         let is_passed_over = last > self.last() && !self.candidate.votes.contains(replica);
         if self.role == Role::Candidate && is_passed_over {
@@ -193,11 +196,11 @@ impl Group {
         }
     }
 
-    /// If a majority has voted for it, it leads, or appoints the leader.
+    /// Leads, or appoints the leader, if a majority has voted.
     pub(crate) fn end_election(&mut self, ctx: GroupCtx<'_, '_>) {
         let in_sync = self.candidate.in_sync;
-        match self.chosen(ctx) {
-            Some(best) if best == self.id => self.lead(in_sync, ctx),
+        match self.best_voter(ctx) {
+            Some(best) if best == self.id => self.become_leader(in_sync, ctx),
             Some(best) => {
                 if self.vote_wait_us(ctx).is_some() {
                     // Otherwise it would count still later votes, and might appoint a second leader.
@@ -211,14 +214,14 @@ impl Group {
 
     /// The replica to appoint, once a majority has voted: the one with the highest log. Among equals the candidate
     /// chooses itself, to save a message.
-    fn chosen(&self, ctx: GroupCtx<'_, '_>) -> Option<NodeId> {
-        let Candidacy { votes, in_sync, .. } = &self.candidate;
+    fn best_voter(&self, ctx: GroupCtx<'_, '_>) -> Option<NodeId> {
+        let CandidateState { votes, in_sync, .. } = &self.candidate;
         // In Raft the winner leads, so its own vote must be among them. That is later than others if its disk is slow.
-        let misses_own = ctx.settings.options.raft_election && !votes.contains(self.id);
-        if votes.len() < ctx.structure.majority() || misses_own {
+        let lacks_own_vote = ctx.settings.options.raft_election && !votes.contains(self.id);
+        if votes.len() < ctx.structure.majority() || lacks_own_vote {
             return None;
         }
-        // Its own log may have caught up since its vote.
+        // The candidate's own log may have caught up since its vote.
         let logs = votes
             .iter()
             .map(|(node, last)| (node, if node == self.id { self.last() } else { *last }));
@@ -234,45 +237,44 @@ impl Group {
         if ctx.structure.promotion == Promotion::Reachable {
             self.observe_epoch(epoch, ctx);
         }
-        // By majority: it promised this epoch, and has refused lower ones since, so that its log is
-        // still what it reported. An appointment may arrive twice, and after a restart it can't know
-        // whether it has led that epoch already.
+        // After an election, this replica has voted in the epoch and rejected lower ones since, so its log is still what it
+        // reported. An appointment may arrive twice, and a restarted replica can't know whether it has led that epoch already.
         if epoch == self.epoch
             && epoch > self.epoch_at_restart
             && self.role != Role::Leader
             && self.leader.is_none()
         {
-            self.lead(in_sync, ctx);
+            self.become_leader(in_sync, ctx);
         }
     }
 
-    /// Tells a manager or a candidate how far its log goes. It promises nothing.
+    /// Tells a manager or a candidate where this log ends. This is not a vote.
     pub(crate) fn report_log_position(&mut self, asker: NodeId, round: u32, ctx: GroupCtx<'_, '_>) {
         let (last, leads) = (self.last(), self.role == Role::Leader);
         self.send(asker, Body::Inspected { round, last, leads }, ctx);
     }
 
-    pub(crate) fn lead(&mut self, in_sync: InSync, ctx: GroupCtx<'_, '_>) {
+    pub(crate) fn become_leader(&mut self, in_sync: InSync, ctx: GroupCtx<'_, '_>) {
         debug_assert!(
             self.role != Role::Leader && self.epoch > self.epoch_at_restart,
             "it is not promoted in an epoch that it leads, or may have led before a restart"
         );
-        let backlog = self.take_stock(ctx);
-        self.candidate.missing = 0;
-        // It has to evaluate its whole log before it takes new writes.
+        let backlog = self.prepare_backlog(ctx);
+        self.candidate.pre_votes = 0;
+        // A leader must evaluate its whole log before it accepts writes.
         self.evaluate(self.length(), ctx);
         self.role = Role::Leader;
         self.leader = Some(self.id);
-        self.follower.stopped = false;
+        self.follower.is_incompatible = false;
         let last = self.last();
-        self.leading = Leading {
+        self.leading = LeaderState {
             lease: Lease::of_new_leader(ctx),
-            agreed: Agreed::of(in_sync, false),
+            agreement: InSyncAgreement::new(in_sync, false),
             backlog,
-            ..Leading::of(last, ctx.structure, ctx.settings)
+            ..LeaderState::new(last, ctx.structure, ctx.settings)
         };
-        let heard = |progress: &mut Progress| progress.heard = ctx.now;
-        self.leading.progress.iter_mut().for_each(heard);
+        let reset_timeout = |progress: &mut Progress| progress.last_heard = ctx.now;
+        self.leading.progress.iter_mut().for_each(reset_timeout);
         let (node, partition, epoch) = (self.id, self.partition, self.epoch);
         ctx.note(Kind::Promoted {
             node,
@@ -281,13 +283,13 @@ impl Group {
             last,
         });
         ctx.cancel_timer(Timer::Election(self.partition));
-        self.remember_appointment(ctx);
+        self.persist_appointment(ctx);
         // An entry of an older epoch is committed only together with a later entry of this epoch.
         self.append(None, ctx);
         self.tick_heartbeat(ctx);
-        self.hurry_members(ctx);
-        self.mind_last_leader(ctx);
+        self.shorten_member_timeouts(ctx);
+        self.backdate_last_leader(ctx);
         self.claim_other_partitions(ctx);
-        self.settle(ctx);
+        self.advance(ctx);
     }
 }

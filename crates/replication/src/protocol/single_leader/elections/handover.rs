@@ -1,9 +1,8 @@
-//! A planned change of leader: nothing is lost, since the next leader has everything before it leads.
+//! Switchover: a planned change of leader. Nothing is lost, since the successor has the whole log before it leads.
 //!
-//! The leader takes no more writes. Once every client has its answer and the next leader has the whole log on
-//! its disk, the leader steps down and says so: to the failover manager, which appoints the next one, or to
-//! the next one itself, which asks for votes. If that takes longer than the failure timeout, the leader goes
-//! on as before.
+//! The leader refuses new writes. Once every client has its answer and the successor has persisted the whole log, the leader
+//! steps down. It notifies the failover manager, which appoints the successor, or else the successor itself, which starts an
+//! election. If catching up takes longer than the failure timeout, the switchover is abandoned.
 
 use crate::primitives::ids::NodeId;
 use crate::protocol::single_leader::{Body, Group, GroupCtx, Timer};
@@ -13,18 +12,15 @@ impl Group {
     /// Starts to hand over to another replica, if this one leads.
     pub(crate) fn hand_over(&mut self, to: NodeId, ctx: GroupCtx<'_, '_>) {
         if self.role == Role::Leader && to != self.id {
-            self.leading.hands_over = Some((to, ctx.now));
-            self.settle(ctx);
+            self.leading.handover = Some((to, ctx.now));
+            self.advance(ctx);
         }
     }
 
-    /// Says who is to lead next, unless a failover has decided that in the meantime.
-    pub(crate) fn name_successor(&mut self, ctx: GroupCtx<'_, '_>) {
-        if let Some((to, _)) = self
-            .follower
-            .successor
-            .take()
-            .filter(|(_, epoch)| *epoch == self.epoch)
+    /// Announces the successor, unless a failover has happened in the meantime.
+    pub(crate) fn announce_successor(&mut self, ctx: GroupCtx<'_, '_>) {
+        if let Some((to, epoch)) = self.follower.successor.take()
+            && epoch == self.epoch
         {
             self.send(
                 ctx.structure.manager().unwrap_or(to),
@@ -36,31 +32,27 @@ impl Group {
 
     /// Hands over once everything is ready. Called with each heartbeat, and whenever anything it waits for may have
     /// happened.
-    pub(crate) fn go_on_handing_over(&mut self, ctx: GroupCtx<'_, '_>) {
-        let Some((to, since)) = self.leading.hands_over else {
+    pub(crate) fn advance_handover(&mut self, ctx: GroupCtx<'_, '_>) {
+        let Some((to, since)) = self.leading.handover else {
             return;
         };
-        let nobody_waits = self.leading.pending.is_empty() && self.leading.reads.is_empty();
-        let has_all = self.leading.progress[usize::from(to.0)].matched == self.length();
-        if nobody_waits && has_all {
+        let is_drained = self.leading.pending.is_empty() && self.leading.reads.is_empty();
+        let is_caught_up = self.leading.progress[usize::from(to.0)].matched == self.length();
+        if is_drained && is_caught_up {
             debug_assert!(
                 self.leading.blocked.is_empty(),
                 "a hand-over leaves no write without an answer"
             );
             self.follower.successor = Some((to, self.epoch));
-            match ctx
-                .settings
-                .options
-                .switchover_us
-                .min(ctx.settings.failure_timeout_us / 4)
-            {
-                0 => self.name_successor(ctx),
+            let max_pause_us = ctx.settings.failure_timeout_us / 4;
+            match ctx.settings.options.switchover_us.min(max_pause_us) {
+                0 => self.announce_successor(ctx),
                 pause_us => ctx.set_timer(Timer::Choose(self.partition), pause_us),
             }
             self.step_down(ctx);
             self.reset_leader(None);
         } else if ctx.now.0 - since.0 > ctx.settings.failure_timeout_us as i64 {
-            self.leading.hands_over = None;
+            self.leading.handover = None;
         }
     }
 }

@@ -1,86 +1,92 @@
 //! The leader's lock, which the failover managers keep, as Patroni keeps it in etcd.
 //!
 //! Each heartbeat that most managers answer renews the lock. A leader that can't renew it steps down before it expires: see
-//! `silence.rs`. The standbys have no say, except in failsafe mode: then the answers of all of them count as a renewal.
+//! `failure_detection.rs`. The standbys have no say, except in failsafe mode: then the answers of all of them count as a renewal.
 //!
-//! It is no lease. The program that renews the lock runs beside the database, so after a long pause the database takes writes
-//! until that program has stopped it.
+//! The lock is not a lease. The program that renews it runs beside the database, so after a long pause the database accepts
+//! writes until that program has stopped it.
 
 use crate::primitives::ids::NodeId;
 use crate::primitives::time::LocalTime;
-use crate::protocol::single_leader::wire::Pulse;
+use crate::protocol::single_leader::wire::HeartbeatId;
 use crate::protocol::single_leader::{Group, GroupCtx, Timer};
 use crate::scenario::Structure;
 use crate::view::Role;
 
-/// How long a leader goes on after a pause in which its lock ran out. A real one took writes for about this long.
-const WAKING_US: u64 = 500_000;
+/// How long a leader keeps serving after a pause in which its lock expired. A real one accepted writes for about this long.
+const PAUSE_GRACE_US: u64 = 500_000;
 
 /// What a leader knows of its lock.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct Lock {
-    /// For each manager that has answered: when the latest heartbeat that it answered was sent. The newest comes first.
-    answered: Vec<(LocalTime, NodeId)>,
+    /// The send time of the latest heartbeat that each manager has acknowledged, newest first.
+    heartbeat_acks: Vec<(LocalTime, NodeId)>,
 }
 
 impl Lock {
-    /// When most managers last renewed it.
-    pub fn renewed(&self, structure: &Structure) -> Option<LocalTime> {
-        self.answered
+    /// When a majority of the managers last renewed the lock.
+    pub fn renewed_at(&self, structure: &Structure) -> Option<LocalTime> {
+        self.heartbeat_acks
             .get(usize::from(structure.managers / 2))
             .map(|(sent, _)| *sent)
     }
 }
 
 impl Group {
-    /// A manager has answered a heartbeat.
-    pub(crate) fn renew_lock(&mut self, manager: NodeId, pulse: Pulse, ctx: GroupCtx<'_, '_>) {
-        let Some(Lock { answered, .. }) = self.leading.lock.as_deref_mut() else {
+    /// Records a manager's acknowledgement of a heartbeat.
+    pub(crate) fn renew_lock(
+        &mut self,
+        manager: NodeId,
+        heartbeat: HeartbeatId,
+        ctx: GroupCtx<'_, '_>,
+    ) {
+        let Some(Lock { heartbeat_acks, .. }) = self.leading.lock.as_deref_mut() else {
             return;
         };
-        if answered
+        if heartbeat_acks
             .iter()
-            .any(|(sent, by)| *by == manager && *sent >= pulse.sent)
+            .any(|(sent, acked_by)| *acked_by == manager && *sent >= heartbeat.sent)
         {
             return;
         }
-        answered.retain(|(_, by)| *by != manager);
-        let answer = (pulse.sent, manager);
-        answered.insert(answered.partition_point(|other| *other > answer), answer);
-        self.settle(ctx);
+        heartbeat_acks.retain(|(_, acked_by)| *acked_by != manager);
+        let ack = (heartbeat.sent, manager);
+        heartbeat_acks.insert(heartbeat_acks.partition_point(|other| *other > ack), ack);
+        self.advance(ctx);
     }
 
-    /// If it should have stepped down before now, it was paused. Then it goes on a little longer.
-    pub(crate) fn notice_pause(&mut self, ctx: GroupCtx<'_, '_>) {
+    /// Starts the grace period if the step-down is overdue, which means that the leader was paused.
+    pub(crate) fn detect_pause(&mut self, ctx: GroupCtx<'_, '_>) {
         let options = &ctx.settings.options;
-        if (self.leading.lock.is_some() || options.steps_down && options.step_down_us > 0)
-            && self
-                .steps_down_at(ctx.now, ctx.structure, ctx.settings)
-                .is_some_and(|due| due < ctx.now)
+        let has_grace =
+            self.leading.lock.is_some() || options.steps_down && options.step_down_us > 0;
+        if has_grace
+            && let Some(due) = self.steps_down_at(ctx.now, ctx.structure, ctx.settings)
+            && due < ctx.now
         {
-            let waking_us = WAKING_US.min(ctx.settings.heartbeat_us / 4);
-            self.leading.waking_until = Some(LocalTime(ctx.now.0 + waking_us as i64));
+            let grace_us = PAUSE_GRACE_US.min(ctx.settings.heartbeat_us / 4);
+            self.leading.pause_grace_until = Some(LocalTime(ctx.now.0 + grace_us as i64));
         }
     }
 
-    /// Whether it has just woken from such a pause, and hears of no successor yet.
-    pub(crate) fn check_waking(&mut self, ctx: GroupCtx<'_, '_>) -> bool {
-        self.notice_pause(ctx);
-        Some(ctx.now) < self.leading.waking_until
+    /// Returns whether the leader is in the grace period after a pause, in which it ignores newer epochs.
+    pub(crate) fn in_pause_grace(&mut self, ctx: GroupCtx<'_, '_>) -> bool {
+        self.detect_pause(ctx);
+        Some(ctx.now) < self.leading.pause_grace_until
     }
 
-    /// Whether semi-sync may stop waiting. With a lock, the managers must have heard from it since the oldest write began to
-    /// wait: a leader that is cut off from them can't record that its followers are no longer in sync.
+    /// Whether semi-sync may stop waiting. With a lock, the managers must have heard from the leader since the oldest write began
+    /// to wait: a leader that is cut off from them can't record that its followers are no longer in sync.
     pub(crate) fn may_fall_back(&self, structure: &Structure) -> bool {
         let since = self.leading.pending.front().map(|oldest| oldest.since);
         self.leading
             .lock
             .as_ref()
-            .is_none_or(|lock| lock.renewed(structure) >= since)
+            .is_none_or(|lock| lock.renewed_at(structure) >= since)
     }
 
-    /// After it has lost its lock, it reports to the managers with each heartbeat until one of them reacts. Further
-    /// reports would only make them begin their choice again.
+    /// After the loss of the lock, reports to the managers once per heartbeat interval until one of them reacts. Further reports
+    /// would only make them restart their choice.
     pub(crate) fn ask_for_lock(&mut self, ctx: GroupCtx<'_, '_>) {
         if self.follower.lost_lock_in == self.epoch
             && self.role == Role::Follower

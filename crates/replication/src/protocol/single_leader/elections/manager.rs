@@ -1,16 +1,16 @@
 //! The failover manager: it promotes the most caught-up follower that it can reach.
 //!
-//! It listens for the leader's heartbeats. If they stop for the failure timeout, it asks all replicas how
-//! far their logs go. After the first answer it waits for the others, but only as long as a slow round trip
-//! to the farthest replica takes. Then it appoints the replica with the highest last position, in an epoch
-//! higher than any that it has heard of. So a failover takes little longer than the failure timeout. There
-//! are no votes and no majority. If the manager can't reach a replica, or the answer is too slow, it ignores
-//! that replica, even if its log goes further. So a failover may lose what a majority had. And if the leader
-//! is only cut off from the manager, there are two leaders.
+//! If the leader's heartbeats stop for the failure timeout, the manager polls all replicas for their last log positions. After
+//! the first answer it waits for the others, but only for a slow round trip to the farthest replica. Then it appoints the replica
+//! with the highest position, in an epoch higher than any that it has seen. So a failover takes little longer than the failure
+//! timeout.
+//!
+//! There are no votes and no majority. The manager ignores a replica that is unreachable or too slow, even if its log is longer.
+//! So a failover may lose what a majority had. And if the leader is only cut off from the manager, there are two leaders.
 //!
 //! A leader that answers is not replaced. If a new leader stays silent, everything starts again.
 //!
-//! A leader that restarts can say so. If it was not replaced yet, the manager then chooses at once, and prefers it. It
+//! A leader can announce that it has restarted. If it was not replaced yet, the manager then chooses at once, and prefers it. It
 //! leads in a new epoch, so its followers discard whatever it has lost.
 //!
 //! Without `failover_tool`, the manager stands for an operator. It promotes a follower only on an order. A leader that has lost its
@@ -18,53 +18,54 @@
 //!
 //! If there are several managers, see `manager_quorum.rs`.
 
+use super::ballot::Ballot;
 use super::demotion::epoch_after;
-use super::manager_quorum::Ballot;
 use super::witness::is_quorum;
 use crate::primitives::ids::{NodeId, PartitionId, Place, Position};
 use crate::primitives::ordered::Ordered;
 use crate::protocol::KnownLeader;
 use crate::protocol::single_leader::disk::DiskLog;
-use crate::protocol::single_leader::replication::in_sync::InSync;
-use crate::protocol::single_leader::{Body, Envelope, GroupCtx, LogChange, Timer, WhatChanged};
+use crate::protocol::single_leader::in_sync_set::InSync;
+use crate::protocol::single_leader::{Body, ChangeKind, Envelope, GroupCtx, LogChange, Timer};
 use crate::scenario::{RestartedLeader, Settings, Structure};
 use crate::trace::Kind;
 
-/// A manager's part in one partition.
+/// A failover manager's state for one partition.
 #[derive(Clone, Debug, PartialEq)]
-pub(crate) struct Watch {
+pub(crate) struct Manager {
     pub(crate) id: NodeId,
     pub(crate) partition: PartitionId,
-    /// The highest epoch that it has heard of or handed out. The latter is on its disk.
+    /// The highest epoch seen or assigned. An assigned one is on disk.
     pub(crate) epoch: u32,
-    /// The leader of that epoch, if known.
+    /// The leader of `epoch`, if known.
     leader: Option<NodeId>,
-    /// How often it has asked all replicas.
+    /// How often the replicas have been polled.
     pub(crate) round: u32,
-    /// The first round since the leader fell silent, while it has not chosen yet.
-    pub(crate) asking_since: Option<u32>,
-    /// How far the log of each replica that has answered goes, and its epoch.
+    /// During a failover: its first round of polling.
+    pub(crate) polling_since: Option<u32>,
+    /// The last log position and the epoch of each replica that has answered.
     answers: Ordered<NodeId, (Position, u32)>,
+    /// How many `Deposed` messages were sent, to number them.
     refusals: u32,
-    /// How long the leader's log was at its last heartbeat, if followers may lag only so far behind that.
+    /// With `promotion_lag_max`: the length of the leader's log at its last heartbeat.
     leader_length: u32,
-    /// The latest in-sync set that it knows. One that a leader asked it to keep is on its disk.
+    /// The latest known in-sync set. One that a leader proposed is on disk.
     pub(crate) in_sync: InSync,
-    /// Whether it watches nobody, because there is no failover tool.
+    /// Whether failure detection is off, because there is no failover tool.
     pub(crate) is_idle: bool,
-    /// Several managers: what they have agreed on.
+    /// With several managers: the state of their vote.
     pub(crate) ballot: Ballot,
 }
 
-impl Watch {
+impl Manager {
     pub(crate) fn new(id: NodeId, partition: PartitionId, epoch: u32, in_sync: InSync) -> Self {
-        Watch {
+        Manager {
             id,
             partition,
             epoch,
             leader: None,
             round: 0,
-            asking_since: None,
+            polling_since: None,
             answers: Ordered::default(),
             refusals: 0,
             leader_length: 0,
@@ -74,7 +75,7 @@ impl Watch {
         }
     }
 
-    /// A manager that starts again. One of several may have promised an epoch that nobody ever led.
+    /// Restarts a manager from its disk. One of several managers may have voted for an epoch that nobody ever led.
     pub(crate) fn recover(
         id: NodeId,
         partition: PartitionId,
@@ -83,60 +84,71 @@ impl Watch {
     ) -> Self {
         let is_alone = structure.managers < 2;
         let epoch = if is_alone { disk.epoch } else { 1 };
-        let mut watch = Watch::new(id, partition, epoch, disk.in_sync);
-        watch.ballot.promised = disk.epoch;
-        watch
+        let mut manager = Manager::new(id, partition, epoch, disk.in_sync);
+        manager.ballot.voted_epoch = disk.epoch;
+        manager
     }
 
     pub(crate) fn on_message(&mut self, from: NodeId, envelope: Envelope, ctx: GroupCtx<'_, '_>) {
         let Envelope { epoch, body, .. } = envelope;
         match body {
             Body::Inspected { leads: true, .. } if epoch >= self.epoch => {
-                self.hear_of_leader(from, epoch, ctx)
+                self.observe_leader(from, epoch, ctx)
             }
-            Body::Inspected { round: 0, .. } if self.is_content_with(from) => self.ask(ctx),
-            // Nobody holds the lock, as far as it knows, and the last holder is there again.
+            // Round 0 is unsolicited: the leader has restarted, or has lost its lock.
+            Body::Inspected { round: 0, .. } if self.is_trusted_leader(from) => {
+                self.poll_replicas(ctx)
+            }
+            // Nobody is known to hold the lock, and the last holder is back.
             Body::Inspected { round: 0, .. }
                 if ctx.settings.options.leader_lock
                     && epoch >= self.epoch
                     && self.leader.is_none_or(|leader| leader == from) =>
             {
-                self.ask(ctx)
+                self.poll_replicas(ctx)
             }
-            Body::Inspected { round, last, .. } => self.count(from, round, last, epoch, ctx),
-            Body::Session { of, .. } => {
-                let to = if from == of { self.leader } else { Some(of) };
+            Body::Inspected { round, last, .. } => {
+                self.on_log_position(from, round, last, epoch, ctx)
+            }
+            Body::Session { replica, .. } => {
+                // Relays the leader's query to the replica, or the replica's answer to the leader.
+                let to = if from == replica {
+                    self.leader
+                } else {
+                    Some(replica)
+                };
                 if let Some(to) = to.filter(|to| *to != from) {
                     self.send(to, body, ctx);
                 }
             }
-            Body::VoteRequest { .. } => self.consider(from, epoch, ctx),
+            Body::VoteRequest { .. } => self.on_vote_request(from, epoch, ctx),
             Body::Vote { in_sync, .. } => {
                 self.in_sync = self.in_sync.max(in_sync);
-                self.count_promise(from, epoch, ctx);
+                self.count_vote(from, epoch, ctx);
             }
-            _ if epoch < self.epoch && body.wants_a_follower() => {
+            _ if epoch < self.epoch && body.claims_leadership() => {
                 self.refusals += 1;
                 let count = self.refusals;
                 self.send(from, Body::Deposed { count }, ctx);
             }
             Body::Heartbeat {
-                pulse,
+                heartbeat,
                 in_sync,
                 newest,
                 ..
             } => {
-                self.hear_of_leader(from, epoch, ctx);
+                self.observe_leader(from, epoch, ctx);
                 let options = &ctx.settings.options;
                 if options.promotion_lag_max.is_some() {
                     self.leader_length = newest;
                 }
-                if let Some(asked) = in_sync.filter(|asked| *asked > self.in_sync) {
-                    let by = Some((from, pulse));
-                    let (partition, what) = (self.partition, WhatChanged::InSync { asked, by });
-                    ctx.persist(LogChange { partition, what });
+                if let Some(proposed) = in_sync.filter(|proposed| *proposed > self.in_sync) {
+                    let source = Some((from, heartbeat));
+                    let (partition, kind) =
+                        (self.partition, ChangeKind::InSync { proposed, source });
+                    ctx.persist(LogChange { partition, kind });
                 } else if in_sync.is_some() || options.leader_lock || options.witness {
-                    self.send(from, Body::Alive(pulse, self.in_sync), ctx);
+                    self.send(from, Body::Alive(heartbeat, self.in_sync), ctx);
                 }
             }
             Body::HandOver(to) if epoch >= self.epoch => self.appoint(to, epoch, ctx),
@@ -147,25 +159,25 @@ impl Watch {
 
     pub(crate) fn on_timer(&mut self, timer: Timer, ctx: GroupCtx<'_, '_>) {
         match timer {
-            Timer::Silence(_) if ctx.settings.options.failover_tool => self.ask(ctx),
-            Timer::Silence(_) => self.wait(ctx),
+            Timer::Silence(_) if ctx.settings.options.failover_tool => self.poll_replicas(ctx),
+            Timer::Silence(_) => self.restart_failure_timer(ctx),
             Timer::Choose(_) => self.choose(ctx),
             _ => {}
         }
     }
 
-    pub(crate) fn on_persisted(&mut self, what: WhatChanged, ctx: GroupCtx<'_, '_>) {
-        match what {
-            WhatChanged::Promise { epoch, to } if ctx.structure.is_manager(to) => {
-                self.on_promised(epoch, to, ctx);
+    pub(crate) fn on_persisted(&mut self, kind: ChangeKind, ctx: GroupCtx<'_, '_>) {
+        match kind {
+            ChangeKind::Vote { epoch, to } if ctx.structure.is_manager(to) => {
+                self.on_vote_persisted(epoch, to, ctx);
             }
-            WhatChanged::Promise { epoch, to } if epoch == self.epoch => {
+            ChangeKind::Vote { epoch, to } if epoch == self.epoch => {
                 self.send(to, Body::Appoint(self.in_sync), ctx);
             }
-            WhatChanged::InSync { asked, by } => {
-                self.in_sync = self.in_sync.max(asked);
-                if let Some((leader, pulse)) = by {
-                    self.send(leader, Body::Alive(pulse, self.in_sync), ctx);
+            ChangeKind::InSync { proposed, source } => {
+                self.in_sync = self.in_sync.max(proposed);
+                if let Some((leader, heartbeat)) = source {
+                    self.send(leader, Body::Alive(heartbeat, self.in_sync), ctx);
                 }
             }
             _ => {}
@@ -173,17 +185,17 @@ impl Watch {
     }
 
     /// Starts the wait for the leader's next heartbeat.
-    pub(crate) fn wait(&mut self, ctx: GroupCtx<'_, '_>) {
+    pub(crate) fn restart_failure_timer(&mut self, ctx: GroupCtx<'_, '_>) {
         self.is_idle = !ctx.settings.options.failover_tool;
         if !self.is_idle {
-            let patience_us = ctx.settings.failure_timeout_us;
-            ctx.set_timer(Timer::Silence(self.partition), patience_us);
+            let timeout_us = ctx.settings.failure_timeout_us;
+            ctx.set_timer(Timer::Silence(self.partition), timeout_us);
         }
     }
 
-    /// The process of a node has crashed.
-    pub(crate) fn on_closed(&mut self, node: NodeId, ctx: GroupCtx<'_, '_>) {
-        if self.is_content_with(node) && ctx.settings.options.failover_tool {
+    /// Called when a node's process has crashed.
+    pub(crate) fn on_connection_closed(&mut self, node: NodeId, ctx: GroupCtx<'_, '_>) {
+        if self.is_trusted_leader(node) && ctx.settings.options.failover_tool {
             let wait_us = ctx
                 .settings
                 .options
@@ -193,9 +205,9 @@ impl Watch {
         }
     }
 
-    /// Whether this is its leader, and it does not look for another one yet.
-    fn is_content_with(&self, node: NodeId) -> bool {
-        self.leader == Some(node) && self.asking_since.is_none()
+    /// Whether `node` is the leader, and no failover is under way.
+    fn is_trusted_leader(&self, node: NodeId) -> bool {
+        self.leader == Some(node) && self.polling_since.is_none()
     }
 
     pub(crate) fn known_leader(&self) -> KnownLeader {
@@ -212,21 +224,22 @@ impl Watch {
         }
     }
 
-    fn hear_of_leader(&mut self, leader: NodeId, epoch: u32, ctx: GroupCtx<'_, '_>) {
+    fn observe_leader(&mut self, leader: NodeId, epoch: u32, ctx: GroupCtx<'_, '_>) {
         debug_assert!(epoch >= self.epoch, "a replaced leader is not taken back");
         self.observe_epoch(epoch);
         self.leader = Some(leader);
-        self.asking_since = None;
+        self.polling_since = None;
         ctx.cancel_timer(Timer::Choose(self.partition));
-        self.wait(ctx);
+        self.restart_failure_timer(ctx);
     }
 
-    fn ask(&mut self, ctx: GroupCtx<'_, '_>) {
+    /// Polls all replicas for their last log positions.
+    fn poll_replicas(&mut self, ctx: GroupCtx<'_, '_>) {
         let (node, partition, epoch) = (self.id, self.partition, epoch_after(self.epoch, ctx));
         self.round += 1;
-        self.ballot.begin();
-        if self.asking_since.is_none() {
-            self.asking_since = Some(self.round);
+        self.ballot.reset();
+        if self.polling_since.is_none() {
+            self.polling_since = Some(self.round);
             self.answers.clear();
             ctx.note(Kind::Suspected {
                 node,
@@ -239,11 +252,11 @@ impl Watch {
         for replica in ctx.structure.replicas() {
             self.send(replica, Body::Inspect { round }, ctx);
         }
-        // The questions may be lost.
-        self.wait(ctx);
+        // Polls again after the timeout, since the requests may be lost.
+        self.restart_failure_timer(ctx);
     }
 
-    fn count(
+    fn on_log_position(
         &mut self,
         replica: NodeId,
         round: u32,
@@ -251,14 +264,14 @@ impl Watch {
         epoch: u32,
         ctx: GroupCtx<'_, '_>,
     ) {
-        if self.asking_since.is_some_and(|since| round >= since) {
+        if self.polling_since.is_some_and(|since| round >= since) {
             let is_first = self.answers.is_empty();
             self.answers.insert(replica, (last, epoch));
             if self.answers.len() == usize::from(ctx.structure.nodes) {
                 self.choose(ctx);
             } else if is_first {
-                let others_us = self.round_trip_us(ctx.structure, ctx.settings);
-                ctx.set_timer(Timer::Choose(self.partition), others_us);
+                let wait_us = self.round_trip_us(ctx.structure, ctx.settings);
+                ctx.set_timer(Timer::Choose(self.partition), wait_us);
             }
         }
     }
@@ -274,63 +287,65 @@ impl Watch {
     }
 
     pub(crate) fn choose(&mut self, ctx: GroupCtx<'_, '_>) {
-        if self.asking_since.is_none() {
+        if self.polling_since.is_none() {
             return;
         }
-        let heard = self.answers.iter().map(|(_, (_, epoch))| *epoch).max();
-        let heard = heard.unwrap_or(0);
-        let Some(to) = self.best(heard, ctx) else {
+        let highest_epoch = self.answers.iter().map(|(_, (_, epoch))| *epoch).max();
+        let highest_epoch = highest_epoch.unwrap_or(0);
+        let Some(to) = self.best_candidate(highest_epoch, ctx) else {
             if !ctx.settings.options.failover_tool && !self.answers.is_empty() {
-                return self.asking_since = None;
+                return self.polling_since = None;
             }
             // Nobody who may lead has answered yet.
             let later_us = ctx.settings.heartbeat_us;
             return ctx.set_timer(Timer::Choose(self.partition), later_us);
         };
-        if self.seek_agreement(heard, ctx) {
-            self.appoint(to, heard, ctx);
+        if self.seek_majority(highest_epoch, ctx) {
+            self.appoint(to, highest_epoch, ctx);
         }
     }
 
-    /// The next leader, of those that have answered. `heard` is their highest epoch.
-    fn best(&self, heard: u32, ctx: GroupCtx<'_, '_>) -> Option<NodeId> {
+    /// The next leader, of those that have answered. `highest_epoch` is the highest one in their answers.
+    fn best_candidate(&self, highest_epoch: u32, ctx: GroupCtx<'_, '_>) -> Option<NodeId> {
         let options = &ctx.settings.options;
         let rule = options.restarted_leader;
-        let last = self
-            .leader
-            .filter(|_| rule != RestartedLeader::Waits && heard <= self.epoch);
+        let may_resume = rule != RestartedLeader::Waits && highest_epoch <= self.epoch;
+        let incumbent = if may_resume { self.leader } else { None };
         let lag_max = options.promotion_lag_max.unwrap_or(u32::MAX);
-        let among = |only: Option<NodeId>| {
+        let best_of = |only: Option<NodeId>| {
             let logs = self.answers.iter().map(|(node, (last, _))| (node, *last));
             let logs = logs.filter(|(node, log)| {
                 only.is_none_or(|only| *node == only)
                     && self.leader_length.saturating_sub(log.index) <= lag_max
             });
             self.in_sync
-                .choose(logs, last.unwrap_or(self.id), ctx.settings)
+                .choose(logs, incumbent.unwrap_or(self.id), ctx.settings)
         };
         if !options.failover_tool {
             let has_data = |node| self.answers.get(node).is_some_and(|(log, _)| log.index > 0);
             let is_all_empty = !ctx.structure.replicas().any(has_data);
-            return among(Some(last?)).filter(|leader| has_data(*leader) || is_all_empty);
+            return best_of(Some(incumbent?)).filter(|leader| has_data(*leader) || is_all_empty);
         }
-        let best =
-            among(last.filter(|_| rule == RestartedLeader::Overwrites)).or_else(|| among(None));
+        let only = if rule == RestartedLeader::Overwrites {
+            incumbent
+        } else {
+            None
+        };
+        let best = best_of(only).or_else(|| best_of(None));
         let answered = self
             .answers
             .iter()
             .fold(0, |all, (node, _)| all | node.bit());
-        let has_quorum = !options.witness || is_quorum(self.in_sync.members(), answered, true);
+        let has_quorum = !options.witness || is_quorum(self.in_sync.members, answered, true);
         best.filter(|best| has_quorum || Some(*best) == self.leader)
     }
 
-    /// This replica does not lead. If it did and has restarted since, the manager may not have noticed yet.
+    /// Records that `node` does not lead. If it did and has restarted since, the manager may not have noticed yet.
     pub(crate) fn forget_leader(&mut self, node: NodeId) {
         self.leader.take_if(|leader| *leader == node);
     }
 
-    /// Carries out an order that a replica becomes the leader, whatever it lacks. If there is an in-sync set, only a
-    /// member may lead.
+    /// Promotes a replica on an operator's order, whatever it lacks. If there is an in-sync set, only a member may lead.
     pub(crate) fn force_promotion(&mut self, to: NodeId, ctx: GroupCtx<'_, '_>) {
         let log = std::iter::once((to, Position::default()));
         let may_lead = self.in_sync.choose(log, to, ctx.settings).is_some();
@@ -340,29 +355,32 @@ impl Watch {
         }
     }
 
-    /// Appoints a leader, in an epoch higher than any that it or somebody else has heard of.
-    fn appoint(&mut self, to: NodeId, heard: u32, ctx: GroupCtx<'_, '_>) {
-        let next = epoch_after(self.epoch.max(heard).max(self.ballot.promised), ctx);
-        self.epoch = self.ballot.take().unwrap_or(next);
+    /// Appoints a leader, in an epoch higher than any that this manager or a polled replica has seen.
+    fn appoint(&mut self, to: NodeId, highest_epoch: u32, ctx: GroupCtx<'_, '_>) {
+        let next = epoch_after(
+            self.epoch.max(highest_epoch).max(self.ballot.voted_epoch),
+            ctx,
+        );
+        self.epoch = self.ballot.take_epoch().unwrap_or(next);
         self.leader = None;
-        self.asking_since = None;
+        self.polling_since = None;
         ctx.cancel_timer(Timer::Choose(self.partition));
-        // On disk before anybody hears of it, so that no epoch is handed out twice.
+        // The epoch is persisted before it is announced, so that none is assigned twice.
         ctx.persist(LogChange {
             partition: self.partition,
-            what: WhatChanged::Promise {
+            kind: ChangeKind::Vote {
                 epoch: self.epoch,
                 to,
             },
         });
-        self.wait(ctx);
+        self.restart_failure_timer(ctx);
     }
 
     fn send(&self, to: NodeId, body: Body, ctx: GroupCtx<'_, '_>) {
-        self.send_in(self.epoch, to, body, ctx);
+        self.send_in_epoch(self.epoch, to, body, ctx);
     }
 
-    pub(crate) fn send_in(&self, epoch: u32, to: NodeId, body: Body, ctx: GroupCtx<'_, '_>) {
+    pub(crate) fn send_in_epoch(&self, epoch: u32, to: NodeId, body: Body, ctx: GroupCtx<'_, '_>) {
         let partition = self.partition;
         let envelope = Envelope {
             partition,

@@ -1,154 +1,129 @@
 //! Several failover managers: one of them may appoint a leader only if a majority of them agrees.
 //!
-//! Each manager watches the leader for itself. If it can't reach the leader either, it promises an epoch to the first
-//! manager that asks for one, and to nobody else. So a manager that is cut off appoints nobody, and no two managers
-//! appoint leaders in the same epoch. But a leader that is cut off from most managers is replaced, and goes on saying
-//! "done" until it hears of that.
+//! Each manager watches the leader for itself. One that can't reach the leader either votes for the first manager that asks in an
+//! epoch, and for no other. So an isolated manager appoints nobody, and no two managers appoint leaders in the same epoch. But a
+//! leader that is cut off from most managers is replaced, and keeps acknowledging writes until it learns of that.
 //!
-//! The managers ask one after another, so that they seldom share the votes. (Redis Sentinel; Orchestrator with Raft.)
-//! An ordered change of leader needs no majority, as with Sentinel.
+//! The managers request votes at staggered times, so that they seldom split the vote. (Redis Sentinel; Orchestrator with Raft.) A
+//! promotion on an operator's order needs no majority, as with Sentinel.
 
+use super::ballot::Ballot;
 use super::demotion::epoch_after;
-use super::manager::Watch;
+use super::manager::Manager;
 use crate::primitives::ids::{NodeId, Position};
 use crate::primitives::rng::DrawAddress;
-use crate::primitives::time::LocalTime;
 use crate::protocol::drawn_part_us;
-use crate::protocol::single_leader::{Body, GroupCtx, LogChange, Timer, WhatChanged};
+use crate::protocol::single_leader::{Body, ChangeKind, GroupCtx, LogChange, Timer};
 use crate::scenario::Structure;
 
-/// What a manager has promised to others, and they to it.
-#[derive(Clone, Debug, Default, PartialEq)]
-pub(crate) struct Ballot {
-    /// The highest epoch that it has promised, and to whom. The epoch is on its disk.
-    pub(crate) promised: u32,
-    to: Option<NodeId>,
-    /// Since when it would appoint a leader, if enough managers agreed.
-    since: Option<LocalTime>,
-    /// The epoch that it asks for, if any, and the managers that have promised it, as bits.
-    asked: Option<u32>,
-    by: u16,
-}
-
-impl Ballot {
-    /// The epoch in which it may appoint a leader, once.
-    pub(crate) fn take(&mut self) -> Option<u32> {
-        self.by = 0;
-        self.asked.take()
-    }
-
-    /// Gives up a request for an epoch that has begun without it, because another manager won the votes.
-    pub(crate) fn concede(&mut self, current_epoch: u32) {
-        self.asked.take_if(|epoch| *epoch <= current_epoch);
-    }
-
-    /// Forgets its last request, so that it can ask anew.
-    pub(crate) fn begin(&mut self) {
-        (self.since, self.asked, self.by) = (None, None, 0);
-    }
-}
-
-impl Watch {
-    /// Whether enough managers agree. If not, it asks them, when it is its turn.
-    pub(crate) fn seek_agreement(&mut self, heard: u32, ctx: GroupCtx<'_, '_>) -> bool {
+impl Manager {
+    /// Returns whether a majority has voted for this manager. If not, requests votes once its stagger delay is over.
+    pub(crate) fn seek_majority(&mut self, highest_epoch: u32, ctx: GroupCtx<'_, '_>) -> bool {
         if ctx.structure.managers < 2 || self.has_majority(ctx.structure) {
             return true;
         }
-        let wait_us = self.turn_us(ctx);
-        let since = *self.ballot.since.get_or_insert(ctx.now);
+        let wait_us = self.stagger_us(ctx);
+        let since = *self.ballot.ready_since.get_or_insert(ctx.now);
         let waited_us = ctx.now.0.saturating_sub(since.0).max(0) as u64;
         let timer = Timer::Choose(self.partition);
-        if self.ballot.asked.is_none() && waited_us < wait_us {
+        if self.ballot.requested_epoch.is_none() && waited_us < wait_us {
             ctx.set_timer(timer, wait_us - waited_us);
             return false;
         }
-        let epoch = match self.ballot.asked {
+        let epoch = match self.ballot.requested_epoch {
             Some(epoch) => epoch,
             None => {
-                let epoch = epoch_after(self.epoch.max(heard).max(self.ballot.promised), ctx);
-                self.ballot.asked = Some(epoch);
-                self.promise(epoch, self.id, ctx);
+                let epoch = epoch_after(
+                    self.epoch.max(highest_epoch).max(self.ballot.voted_epoch),
+                    ctx,
+                );
+                self.ballot.requested_epoch = Some(epoch);
+                self.persist_vote(epoch, self.id, ctx);
                 epoch
             }
         };
         for other in ctx.structure.managers() {
-            if other != self.id && self.ballot.by & other.bit() == 0 {
+            if other != self.id && self.ballot.votes & other.bit() == 0 {
                 let request = Body::VoteRequest {
                     last: None,
                     is_ordered: false,
                 };
-                self.send_in(epoch, other, request, ctx);
+                self.send_in_epoch(epoch, other, request, ctx);
             }
         }
-        // Perhaps a question is lost, or another manager has not noticed yet.
+        // Retries, since a request may be lost, or another manager may not have noticed the failure yet.
         ctx.set_timer(timer, ctx.settings.heartbeat_us);
         false
     }
 
-    /// How long it lets the others ask first, in microseconds. It asks before its patience is over again.
-    fn turn_us(&self, ctx: GroupCtx<'_, '_>) -> u64 {
-        let patience_us = ctx.settings.failure_timeout_us;
-        let number = u64::from(self.id.0 - ctx.structure.nodes);
+    /// How long this manager lets the others request votes first. The delay ends before the next failure timeout.
+    fn stagger_us(&self, ctx: GroupCtx<'_, '_>) -> u64 {
+        let timeout_us = ctx.settings.failure_timeout_us;
+        let rank = u64::from(self.id.0 - ctx.structure.nodes);
         let step_us = self.round_trip_us(ctx.structure, ctx.settings);
-        // Three managers at most: the last turn and the random part below each take up to a third of its patience.
-        let turn_us = number * step_us.min(patience_us / 6);
-        if self.asking_since == Some(self.round) {
-            return turn_us;
+        // With three managers at most, the last one's delay and the random part below each take up to a third of the timeout.
+        let stagger_us = rank * step_us.min(timeout_us / 6);
+        if self.polling_since == Some(self.round) {
+            return stagger_us;
         }
         // The managers have split the votes before. A random draw decides who asks first now, or they might split
         // them for ever.
         let draw = ctx.draw(DrawAddress::election(self.id, self.partition, self.round));
-        let mut spread_us = patience_us / 3;
+        let mut spread_us = timeout_us / 3;
         if ctx.settings.options.leader_lock && ctx.settings.options.lock_retry_us > 0 {
             // Patroni tries to take the lock in each loop, however long its ttl is.
             spread_us = spread_us.min(ctx.settings.heartbeat_us);
         }
-        turn_us + drawn_part_us(draw, spread_us)
+        stagger_us + drawn_part_us(draw, spread_us)
     }
 
-    /// Another manager wants to appoint a leader.
-    pub(crate) fn consider(&mut self, manager: NodeId, epoch: u32, ctx: GroupCtx<'_, '_>) {
-        let Ballot { promised, to, .. } = self.ballot;
-        let is_free = epoch > promised.max(self.epoch) && self.asking_since.is_some();
-        if is_free {
-            // It no longer asks for itself, until its own patience is over again.
-            self.asking_since = None;
-            self.ballot.begin();
-            self.wait(ctx);
+    /// Handles the vote request of another manager that wants to appoint a leader.
+    pub(crate) fn on_vote_request(&mut self, manager: NodeId, epoch: u32, ctx: GroupCtx<'_, '_>) {
+        let Ballot {
+            voted_epoch,
+            voted_for,
+            ..
+        } = self.ballot;
+        let can_vote = epoch > voted_epoch.max(self.epoch) && self.polling_since.is_some();
+        if can_vote {
+            // Abandons its own failover until the next failure timeout.
+            self.polling_since = None;
+            self.ballot.reset();
+            self.restart_failure_timer(ctx);
         }
-        if is_free || (promised, to) == (epoch, Some(manager)) {
-            self.promise(epoch, manager, ctx);
+        if can_vote || (voted_epoch, voted_for) == (epoch, Some(manager)) {
+            self.persist_vote(epoch, manager, ctx);
         }
     }
 
-    fn promise(&mut self, epoch: u32, to: NodeId, ctx: GroupCtx<'_, '_>) {
+    fn persist_vote(&mut self, epoch: u32, to: NodeId, ctx: GroupCtx<'_, '_>) {
         debug_assert!(
-            epoch > self.ballot.promised
-                || (epoch, Some(to)) == (self.ballot.promised, self.ballot.to),
+            epoch > self.ballot.voted_epoch
+                || (epoch, Some(to)) == (self.ballot.voted_epoch, self.ballot.voted_for),
             "a manager promises an epoch to only one manager"
         );
-        (self.ballot.promised, self.ballot.to) = (epoch, Some(to));
-        let (partition, what) = (self.partition, WhatChanged::Promise { epoch, to });
-        ctx.persist(LogChange { partition, what });
+        (self.ballot.voted_epoch, self.ballot.voted_for) = (epoch, Some(to));
+        let (partition, kind) = (self.partition, ChangeKind::Vote { epoch, to });
+        ctx.persist(LogChange { partition, kind });
     }
 
-    /// A promise to a manager is on its disk.
-    pub(crate) fn on_promised(&mut self, epoch: u32, to: NodeId, ctx: GroupCtx<'_, '_>) {
+    /// Called when a vote for a manager is on disk.
+    pub(crate) fn on_vote_persisted(&mut self, epoch: u32, to: NodeId, ctx: GroupCtx<'_, '_>) {
         if to == self.id {
-            self.count_promise(to, epoch, ctx);
-        } else if epoch == self.ballot.promised {
+            self.count_vote(to, epoch, ctx);
+        } else if epoch == self.ballot.voted_epoch {
             let (last, in_sync) = (Position::default(), self.in_sync);
-            self.send_in(epoch, to, Body::Vote { last, in_sync }, ctx);
+            self.send_in_epoch(epoch, to, Body::Vote { last, in_sync }, ctx);
         }
     }
 
-    pub(crate) fn count_promise(&mut self, by: NodeId, epoch: u32, ctx: GroupCtx<'_, '_>) {
-        if self.ballot.asked == Some(epoch) {
+    pub(crate) fn count_vote(&mut self, voter: NodeId, epoch: u32, ctx: GroupCtx<'_, '_>) {
+        if self.ballot.requested_epoch == Some(epoch) {
             debug_assert!(
-                epoch == self.ballot.promised,
+                epoch == self.ballot.voted_epoch,
                 "it stops asking once it has promised a higher epoch"
             );
-            self.ballot.by |= by.bit();
+            self.ballot.votes |= voter.bit();
             if self.has_majority(ctx.structure) {
                 self.choose(ctx);
             }
@@ -156,7 +131,7 @@ impl Watch {
     }
 
     fn has_majority(&self, structure: &Structure) -> bool {
-        self.ballot.by.count_ones() > u32::from(structure.managers / 2)
+        self.ballot.votes.count_ones() > u32::from(structure.managers / 2)
     }
 }
 

@@ -1,6 +1,6 @@
 //! With `shares_leader`, one replica leads all partitions.
 //!
-//! The first partition elects as usual. In the others, only its leader stands. A voter with a newer log votes all the same, and
+//! The first partition elects as usual. In the others, only its leader is a candidate. A voter with a newer log still votes, and
 //! sends the entries that the candidate lacks. So the winner has the best log of its voters, and appoints itself. Only if their
 //! logs have diverged, or those entries are late, does it appoint that voter, as in any election without Raft's rule.
 
@@ -19,7 +19,8 @@ impl Group {
         self.partition.0 > 0 && shares_leader(ctx)
     }
 
-    /// It has been promoted. If this is the first partition, its groups of the other partitions need not wait for their timeouts.
+    /// After a promotion in the first partition, makes the other partitions call `claim_partition` without waiting for their
+    /// timeouts.
     pub(crate) fn claim_other_partitions(&self, ctx: GroupCtx<'_, '_>) {
         if self.partition.0 == 0 && shares_leader(ctx) {
             for partition in 1..ctx.structure.partitions {
@@ -28,12 +29,12 @@ impl Group {
         }
     }
 
-    /// Stands without a pre-vote, since a majority has just missed the first partition's leader. A leader that still sends
-    /// heartbeats stays, because it may be handing over.
+    /// Starts an election without a pre-vote, since a majority has just lost the first partition's leader. A leader that still
+    /// sends heartbeats stays, because it may be handing over.
     pub(crate) fn claim_partition(&mut self, ctx: GroupCtx<'_, '_>) {
         if self.role == Role::Follower
             && self.silent_us(ctx.now, ctx.settings) > 0
-            && self.may_stand(ctx)
+            && self.may_campaign(ctx)
         {
             self.start_election(ctx);
         }

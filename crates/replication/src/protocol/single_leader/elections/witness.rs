@@ -4,51 +4,54 @@
 //! it (dynamic quorum). While the set changes, a lease needs a quorum of both the old and the new one.
 
 use crate::primitives::ids::NodeId;
-use crate::protocol::single_leader::wire::Pulse;
+use crate::protocol::single_leader::wire::HeartbeatId;
 use crate::protocol::single_leader::{Group, GroupCtx};
 
-/// Whether these rules apply.
 pub(crate) fn has_witness(ctx: GroupCtx<'_, '_>) -> bool {
     ctx.settings.options.witness && ctx.structure.managers > 0
 }
 
-/// Whether the replicas that are `present`, and perhaps the witness, are a majority. The sets are bits.
+/// Whether the `present` voters, plus the witness if `is_witnessed`, are a majority. The sets are bitmasks. The witness has a
+/// vote only beside a single voter or an even number of them.
 pub(crate) fn is_quorum(voters: u16, present: u16, is_witnessed: bool) -> bool {
     let replicas = voters.count_ones();
-    let witness = u32::from(replicas == 1 || replicas.is_multiple_of(2));
-    let votes = (voters & present).count_ones() + if is_witnessed { witness } else { 0 };
-    2 * votes > replicas + witness
+    let witness_votes = u32::from(replicas == 1 || replicas.is_multiple_of(2));
+    let votes = (voters & present).count_ones() + if is_witnessed { witness_votes } else { 0 };
+    2 * votes > replicas + witness_votes
 }
 
 impl Group {
-    /// A manager has answered a heartbeat.
-    pub(crate) fn count_witness(&mut self, pulse: Pulse, ctx: GroupCtx<'_, '_>) {
-        if has_witness(ctx) && self.leading.witnessed < Some(pulse.sent) {
-            self.leading.witnessed = Some(pulse.sent);
-            self.settle(ctx);
+    /// Records a manager's acknowledgement of a heartbeat.
+    pub(crate) fn on_witness_ack(&mut self, heartbeat: HeartbeatId, ctx: GroupCtx<'_, '_>) {
+        if has_witness(ctx) && self.leading.witness_acked_at < Some(heartbeat.sent) {
+            self.leading.witness_acked_at = Some(heartbeat.sent);
+            self.advance(ctx);
         }
     }
 
-    /// Whether a quorum still answers its heartbeats. A lease can outlast that.
-    pub(crate) fn hears_quorum(&self, ctx: GroupCtx<'_, '_>) -> bool {
+    /// Whether there is a witness, and no quorum has acknowledged a recent heartbeat. A lease can still be valid then.
+    pub(crate) fn lacks_witness_quorum(&self, ctx: GroupCtx<'_, '_>) -> bool {
+        if !has_witness(ctx) {
+            return false;
+        }
         let recently_us = 2 * ctx.settings.heartbeat_us + self.slow_round_trip_us(ctx);
-        self.granted_with_witness(ctx) >= ctx.now.0 - recently_us as i64
+        self.acked_by_witness_quorum_us(ctx) < ctx.now.0 - recently_us as i64
     }
 
-    /// When the latest heartbeat that a quorum has answered was sent; `i64::MIN` if there is none.
-    pub(crate) fn granted_with_witness(&self, ctx: GroupCtx<'_, '_>) -> i64 {
-        let answered = |node: NodeId| self.leading.progress[usize::from(node.0)].answered;
+    /// The send time of the latest heartbeat that a quorum has acknowledged; `i64::MIN` if there is none.
+    pub(crate) fn acked_by_witness_quorum_us(&self, ctx: GroupCtx<'_, '_>) -> i64 {
+        let acked_at = |node: NodeId| self.leading.progress[usize::from(node.0)].acked_heartbeat_at;
         let has_quorum = |sent| {
             let replicas = ctx.structure.replicas();
-            let present = replicas.filter(|node| answered(*node) >= Some(sent));
+            let present = replicas.filter(|node| acked_at(*node) >= Some(sent));
             let present = present.fold(self.id.bit(), |all, node| all | node.bit());
-            let is_witnessed = self.leading.witnessed >= Some(sent);
-            let mut sets = self.leading.agreed.sets();
+            let is_witnessed = self.leading.witness_acked_at >= Some(sent);
+            let mut sets = self.leading.agreement.member_sets();
             sets.all(|voters| is_quorum(voters, present, is_witnessed))
         };
-        let times = ctx.structure.replicas().map(answered);
-        let times = times.chain([self.leading.witnessed]).flatten();
-        let granted = times.filter(|sent| has_quorum(*sent)).max();
-        granted.map_or(i64::MIN, |sent| sent.0)
+        let times = ctx.structure.replicas().map(acked_at);
+        let times = times.chain([self.leading.witness_acked_at]).flatten();
+        let latest = times.filter(|sent| has_quorum(*sent)).max();
+        latest.map_or(i64::MIN, |sent| sent.0)
     }
 }

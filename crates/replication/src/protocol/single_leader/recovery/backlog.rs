@@ -1,15 +1,16 @@
 //! A new leader's backlog: entries that are on its disk, and that it has not applied yet.
 //!
-//! Each of them keeps the timer that it got when the replica was a follower. Reads show a prefix of the log, so new
-//! entries are shown only after the backlog. If the replica had stopped applying, its backlog is all that it has not shown.
+//! Each keeps the `Apply` timer that it got when the replica was a follower. Reads see a prefix of the log, so new entries become
+//! visible only after the backlog. If applying had stalled, the backlog is everything unapplied.
 
 use crate::protocol::single_leader::{Group, GroupCtx};
 use crate::scenario::{Backlog, ProtocolKind};
 use crate::view::Role;
 
 impl Group {
-    /// Deals with its backlog just before it leads. Returns how many entries it has to apply, or 0 if none.
-    pub(crate) fn take_stock(&mut self, ctx: GroupCtx<'_, '_>) -> u32 {
+    /// Handles the backlog just before a promotion. Returns the index up to which the log must still be applied, or 0 if there is
+    /// no backlog.
+    pub(crate) fn prepare_backlog(&mut self, ctx: GroupCtx<'_, '_>) -> u32 {
         if self.follower.stalled {
             match ctx.settings.options.backlog {
                 Backlog::Instant => {}
@@ -33,15 +34,15 @@ impl Group {
         }
     }
 
-    /// Whether a stall holds it back. A promotion ends one, unless the new leader serves beside its backlog.
-    /// Among many leaders, the one that keeps the order applies the others' writes like any member.
+    /// Whether the fault `not_applying` affects this replica. A promotion ends a stall, unless the new leader serves stale data
+    /// meanwhile. Among many leaders, the sequencer applies the others' writes like any member.
     pub(crate) fn can_stall(&self, ctx: GroupCtx<'_, '_>) -> bool {
         self.role != Role::Leader
             || ctx.structure.kind == ProtocolKind::MultiLeader
             || self.leading.backlog > 0 && ctx.settings.options.backlog == Backlog::ServedStale
     }
 
-    /// The settings have changed, which may end its stall.
+    /// Called when the settings have changed, which may end a stall.
     pub(crate) fn resume_applying(&mut self, ctx: GroupCtx<'_, '_>) {
         if self.follower.stalled {
             self.apply(ctx);
@@ -49,16 +50,15 @@ impl Group {
         }
     }
 
-    /// Whether it may not serve yet because of its backlog.
+    /// Whether this leader must apply its backlog before it serves.
     pub(crate) fn waits_for_backlog(&self, ctx: GroupCtx<'_, '_>) -> bool {
         self.leading.backlog > 0 && ctx.settings.options.backlog == Backlog::AppliedFirst
     }
 
-    /// A leader can show what is on its disk, unless a backlog comes first.
-    pub(crate) fn work_off_backlog(&mut self) {
-        if self.ready >= self.leading.backlog
-            && !(self.follower.stalled && self.leading.backlog > 0)
-        {
+    /// Marks all of a leader's persisted entries as ready to apply, unless a backlog comes first.
+    pub(crate) fn release_if_no_backlog(&mut self) {
+        let is_backlog_stalled = self.follower.stalled && self.leading.backlog > 0;
+        if self.ready >= self.leading.backlog && !is_backlog_stalled {
             (self.ready, self.leading.backlog) = (self.persisted, 0);
         }
     }

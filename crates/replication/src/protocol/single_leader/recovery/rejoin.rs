@@ -1,7 +1,7 @@
 //! How a restarted member joins its group again, as in MySQL Group Replication.
 //!
 //! The group has to agree on a new member, so it needs a majority without that member. An offline member answers nothing. It
-//! joins once a majority has answered a later heartbeat than the first one that it has seen.
+//! joins once a majority has acknowledged a heartbeat that is newer than the first one it saw.
 
 use crate::primitives::ids::NodeId;
 use crate::primitives::time::LocalTime;
@@ -14,21 +14,21 @@ use crate::trace::Kind;
 pub(crate) enum Membership {
     #[default]
     Online,
-    /// It has restarted, and has heard no heartbeat since.
+    /// Restarted, and no heartbeat has arrived since.
     Offline,
-    /// It is still offline. The first heartbeat that it has heard in this epoch was sent then, by the leader's clock.
+    /// Still offline. `since` is the send time of the first heartbeat that arrived in this epoch, by the leader's clock.
     Joining { epoch: u32, since: LocalTime },
-    /// An operator has formed the group again. It takes part, and has heard no heartbeat since.
+    /// Online because an operator has re-formed the group. No heartbeat has arrived since.
     Forced,
 }
 
-/// Whether these rules apply.
+/// Whether a restarted member stays offline until a majority readmits it.
 pub(crate) fn needs_majority(ctx: GroupCtx<'_, '_>) -> bool {
     ctx.settings.options.rejoin_needs_majority && ctx.structure.promotion == Promotion::Majority
 }
 
 impl Group {
-    /// After a restart.
+    /// Called after a restart.
     pub(crate) fn go_offline(&mut self, ctx: GroupCtx<'_, '_>) {
         if needs_majority(ctx) {
             self.follower.membership = Membership::Offline;
@@ -42,26 +42,26 @@ impl Group {
         ) && needs_majority(ctx)
     }
 
-    /// An operator forms the group again.
+    /// Called when an operator re-forms the group.
     pub(crate) fn force_rejoin(&mut self) {
         if self.follower.membership != Membership::Online {
             self.follower.membership = Membership::Forced;
         }
     }
 
-    /// When a leader sent the latest heartbeat that a majority has answered. It is constant if these rules don't apply, so
-    /// that a search has no more states.
+    /// The send time of the latest heartbeat that a majority has acknowledged. Constant without [`needs_majority`], so that it
+    /// adds no states to the model checker.
     pub(crate) fn confirmed_heartbeat(&self, ctx: GroupCtx<'_, '_>) -> LocalTime {
         if !needs_majority(ctx) {
             return LocalTime(0);
         }
         LocalTime(self.reached_by_majority(
-            |progress| progress.answered.map_or(0, |sent| sent.0),
+            |progress| progress.acked_heartbeat_at.map_or(0, |sent| sent.0),
             ctx.now.0,
         ))
     }
 
-    /// A member that is not online gets a message.
+    /// Handles a message at a member that is not online. Only heartbeats matter.
     pub(crate) fn try_to_rejoin(
         &mut self,
         from: NodeId,
@@ -70,7 +70,9 @@ impl Group {
         ctx: GroupCtx<'_, '_>,
     ) {
         let Body::Heartbeat {
-            pulse, confirmed, ..
+            heartbeat,
+            confirmed,
+            ..
         } = body
         else {
             return;
@@ -78,18 +80,18 @@ impl Group {
         let is_admitted = match self.follower.membership {
             _ if !self.is_offline(ctx) => true,
             Membership::Joining {
-                epoch: known,
+                epoch: joining_epoch,
                 since,
-            } if epoch <= known => epoch == known && *confirmed > since,
+            } if epoch <= joining_epoch => epoch == joining_epoch && *confirmed > since,
             _ => {
-                let since = pulse.sent;
+                let since = heartbeat.sent;
                 self.follower.membership = Membership::Joining { epoch, since };
                 false
             }
         };
         if is_admitted {
             self.follower.membership = Membership::Online;
-            // The measure of outages needs this, and the leader may not have noticed the restart.
+            // Outage metrics need this record, and the leader may not have noticed the restart.
             ctx.note(Kind::Standby {
                 node: from,
                 partition: self.partition,

@@ -1,20 +1,22 @@
-//! The follower's work: it takes in the stream, says how far it is, and knows how far it lags.
+//! The follower's side of replication: it appends the leader's entries, acknowledges them, and tracks its own lag.
+//!
+//! As in Raft, entries are accepted only if the log matches at the position before them, and a conflicting suffix is truncated.
 
 use std::sync::Arc;
 
-use super::in_sync::InSync;
 use crate::primitives::ids::{Held, NodeId, Position};
 use crate::primitives::time::LocalTime;
 use crate::protocol::defect::{self, Defect};
+use crate::protocol::single_leader::in_sync_set::InSync;
 use crate::protocol::single_leader::log::Entry;
-use crate::protocol::single_leader::wire::{Pulse, Reached};
-use crate::protocol::single_leader::{Body, Group, GroupCtx, WhatChanged};
+use crate::protocol::single_leader::wire::{HeartbeatId, LogProgress};
+use crate::protocol::single_leader::{Body, ChangeKind, Group, GroupCtx, SingleLeader};
 use crate::protocol::{Ctx, Lag};
 use crate::scenario::{AckWhen, Settings, Stream, Visible};
 use crate::trace::Kind;
 use crate::view::Role;
 
-/// The stream.
+/// Receiving the log.
 impl Group {
     pub(crate) fn append_from_leader(
         &mut self,
@@ -27,12 +29,12 @@ impl Group {
         if previous.index > self.length() || self.position(previous.index) != previous {
             let repeats = self.count_repeats(previous.index);
             let try_after = self.try_after(previous);
-            self.hear(ctx);
+            self.note_leader_contact(ctx);
             return self.send(
                 leader,
                 Body::Reject {
                     try_after,
-                    asks: false,
+                    is_catch_up: false,
                     repeats,
                 },
                 ctx,
@@ -43,29 +45,29 @@ impl Group {
             .iter()
             .zip(self.log.range(previous.index as usize..self.log.len()))
             .take_while(|(theirs, mine)| {
-                theirs.is_same(mine) || defect::is(ctx.structure, Defect::TruncationSkipped)
+                theirs.is_same(mine) || defect::is_active(ctx.structure, Defect::TruncationSkipped)
             })
             .count();
         let (known, new) = entries.split_at(known);
-        let can_apply = self.appliable(leader, new, ctx);
-        if let Some(first) = new[..can_apply].first() {
+        let compatible = self.count_compatible(leader, new, ctx);
+        if let Some(first) = new[..compatible].first() {
             if first.position.index <= self.length() {
                 self.truncate(first.position.index - 1, ctx);
             }
-            self.take(
-                new[..can_apply].iter().map(Entry::as_received).collect(),
+            self.append_entries(
+                new[..compatible].iter().map(Entry::as_received).collect(),
                 ctx,
             );
         }
-        let verified = previous.index + (known.len() + can_apply) as u32;
+        let verified = previous.index + (known.len() + compatible) as u32;
         self.follower.verified = self.follower.verified.max(verified);
         self.learn_of_commit(committed);
         let newest = match ctx.settings.visible {
             Visible::OnCommit => self.committed,
             Visible::OnAppend | Visible::OnAck => self.follower.verified,
         };
-        self.hear_news(newest, ctx);
-        self.hear(ctx);
+        self.note_available(newest, ctx);
+        self.note_leader_contact(ctx);
         let in_memory_is_enough = ctx.settings.ack_when == AckWhen::Received;
         if self.persisted >= verified || in_memory_is_enough {
             self.acknowledge(ctx);
@@ -75,109 +77,121 @@ impl Group {
 
     /// Installs a snapshot: the first part of the leader's log, as one state. It replaces values that this replica
     /// had computed itself.
-    pub(crate) fn install(&mut self, entries: Arc<[Entry]>, committed: u32, ctx: GroupCtx<'_, '_>) {
+    pub(crate) fn install_snapshot(
+        &mut self,
+        entries: Arc<[Entry]>,
+        committed: u32,
+        ctx: GroupCtx<'_, '_>,
+    ) {
         let (Some(leader), Some(last)) = (self.leader, entries.last()) else {
             return;
         };
         let position = last.position;
-        if self.appliable(leader, &entries, ctx) < entries.len() {
+        if self.count_compatible(leader, &entries, ctx) < entries.len() {
             return;
         }
         self.follower.catching_up = false;
-        let both = entries.iter().zip(self.log.iter());
-        let there = both
+        let pairs = entries.iter().zip(self.log.iter());
+        let known = pairs
             .take_while(|(theirs, mine)| theirs.is_same(mine))
             .count();
-        if there < entries.len() && there < self.log.len() {
-            self.truncate(there as u32, ctx);
+        if known < entries.len() && known < self.log.len() {
+            self.truncate(known as u32, ctx);
         }
-        self.replace_values(&entries[..there], ctx);
-        self.note_appended(&entries[there..], ctx);
-        self.log.extend(&entries[there..]);
+        self.replace_values(&entries[..known], ctx);
+        self.note_appended(&entries[known..], ctx);
+        self.log.extend(&entries[known..]);
         // Entries in a snapshot are already evaluated.
-        self.recompute_tip(self.evaluated.max(position.index));
+        self.recompute_evaluated_values(self.evaluated.max(position.index));
         let (node, partition) = (self.id, self.partition);
         ctx.note(Kind::Installed {
             node,
             partition,
             position,
         });
-        let there = there as u32;
-        ctx.persist(self.change(WhatChanged::Snapshot { entries, there }));
+        let known = known as u32;
+        ctx.persist(self.change(ChangeKind::Snapshot { entries, known }));
         self.follower.verified = self.follower.verified.max(position.index);
         self.learn_of_commit(committed);
-        self.hear(ctx);
+        self.note_leader_contact(ctx);
         self.apply(ctx);
     }
 
-    /// How many of these entries it can apply. It stops at the first one in the format of another storage version.
-    pub(crate) fn appliable(
+    /// Returns how many of these entries this replica can apply. Replication stops at the first write-ahead log entry from
+    /// another storage version.
+    pub(crate) fn count_compatible(
         &mut self,
         leader: NodeId,
         entries: &[Entry],
         ctx: GroupCtx<'_, '_>,
     ) -> usize {
-        let upgraded = |node: NodeId| ctx.settings.upgraded & node.bit() != 0;
-        let foreign = |entry: &Entry| entry.stream == Stream::WriteAheadLog;
-        let first = if upgraded(leader) != upgraded(self.id) {
-            entries.iter().position(foreign)
+        let is_upgraded = |node: NodeId| ctx.settings.upgraded & node.bit() != 0;
+        let is_version_specific = |entry: &Entry| entry.stream == Stream::WriteAheadLog;
+        let first_incompatible = if is_upgraded(leader) != is_upgraded(self.id) {
+            entries.iter().position(is_version_specific)
         } else {
             None
         };
-        if let (Some(first), false) = (first, self.follower.stopped) {
-            let (node, partition, position) = (self.id, self.partition, entries[first].position);
+        if let Some(first_incompatible) = first_incompatible
+            && !self.follower.is_incompatible
+        {
+            let (node, partition, position) = (
+                self.id,
+                self.partition,
+                entries[first_incompatible].position,
+            );
             ctx.note(Kind::Stopped {
                 node,
                 partition,
                 position,
             });
         }
-        if first.is_some() || !entries.is_empty() {
-            self.follower.stopped = first.is_some();
+        if first_incompatible.is_some() || !entries.is_empty() {
+            self.follower.is_incompatible = first_incompatible.is_some();
         }
-        first.unwrap_or(entries.len())
+        first_incompatible.unwrap_or(entries.len())
     }
 
     fn learn_of_commit(&mut self, committed: u32) {
         self.committed = self.committed.max(committed.min(self.follower.verified));
     }
 
-    pub(crate) fn heartbeat(
+    pub(crate) fn on_heartbeat(
         &mut self,
         committed: u32,
         newest: u32,
-        answer: Option<Pulse>,
+        to_acknowledge: Option<HeartbeatId>,
         in_sync: Option<InSync>,
         ctx: GroupCtx<'_, '_>,
     ) {
         self.learn_of_commit(committed);
-        self.hear_news(newest, ctx);
-        self.hear(ctx);
+        self.note_available(newest, ctx);
+        self.note_leader_contact(ctx);
         let Some(leader) = self.leader else { return };
-        // It answers only once the epoch is on its disk. Otherwise it could still answer the previous leader after a
+        // A follower answers only once the epoch is on its disk. Otherwise it could still answer the previous leader after a
         // crash.
-        if let Some(pulse) = answer
+        if let Some(heartbeat) = to_acknowledge
             && self.epoch_on_disk >= self.epoch
         {
-            self.send(leader, Body::Alive(pulse, self.in_sync), ctx);
-            if let Some(asked) = in_sync.filter(|asked| *asked > self.in_sync) {
-                let by = Some((leader, pulse));
-                ctx.persist(self.change(WhatChanged::InSync { asked, by }));
+            self.send(leader, Body::Alive(heartbeat, self.in_sync), ctx);
+            if let Some(proposed) = in_sync.filter(|proposed| *proposed > self.in_sync) {
+                let source = Some((leader, heartbeat));
+                ctx.persist(self.change(ChangeKind::InSync { proposed, source }));
             }
         }
         self.apply(ctx);
-        let asked_lately = self.follower.asked_at.is_some_and(|at| {
+        let asked_recently = self.follower.catch_up_asked_at.is_some_and(|at| {
             let ago_us = ctx.now.0 - at.0;
             (0..ctx.settings.resend_us as i64).contains(&ago_us)
         });
-        if self.follower.catching_up && !asked_lately {
-            self.follower.asked_at = Some(ctx.now);
+        if self.follower.catching_up && !asked_recently {
+            self.follower.catch_up_asked_at = Some(ctx.now);
             let repeats = self.count_repeats(self.length());
             return self.send(
                 leader,
                 Body::Reject {
                     try_after: self.length(),
-                    asks: true,
+                    is_catch_up: true,
                     repeats,
                 },
                 ctx,
@@ -185,12 +199,12 @@ impl Group {
         }
         // The ack rule may have changed since its last acknowledgement.
         let (received, applied) = self.follower.reported;
-        let unsaid = match ctx.settings.ack_when {
+        let has_unreported_progress = match ctx.settings.ack_when {
             AckWhen::Received => self.follower.verified > received,
             AckWhen::Persisted => false,
             AckWhen::Applied => self.applied.min(self.follower.verified) > applied,
         };
-        if unsaid {
+        if has_unreported_progress {
             self.acknowledge(ctx);
         }
     }
@@ -200,14 +214,14 @@ impl Group {
         if previous.index > self.length() {
             return self.length();
         }
-        let wrong = self.position(previous.index).epoch;
-        let mut before = self.log.iter();
-        let first_of_it = before.position(|entry| entry.position.epoch >= wrong);
-        first_of_it.unwrap_or(self.log.len()) as u32
+        let conflicting_epoch = self.position(previous.index).epoch;
+        let mut entries = self.log.iter();
+        let epoch_start = entries.position(|entry| entry.position.epoch >= conflicting_epoch);
+        epoch_start.unwrap_or(self.log.len()) as u32
     }
 
     pub(crate) fn acknowledge(&mut self, ctx: GroupCtx<'_, '_>) {
-        if self.follower.stopped {
+        if self.follower.is_incompatible {
             return;
         }
         let (received, matched) = (
@@ -223,7 +237,7 @@ impl Group {
                 AckWhen::Persisted => matched,
                 AckWhen::Applied => applied,
             };
-            let upto = Reached {
+            let upto = LogProgress {
                 persisted: self.position(matched),
                 acknowledged: self.position(acknowledged),
                 received,
@@ -233,6 +247,7 @@ impl Group {
         }
     }
 
+    /// Returns how often in a row the previous answers named this same index.
     fn count_repeats(&mut self, acked: u32) -> u32 {
         self.follower.ack_repeats = if self.follower.acked == acked {
             self.follower.ack_repeats + 1
@@ -264,61 +279,60 @@ impl Group {
         self.ready = self.ready.min(keep);
         self.committed = self.committed.min(keep);
         self.follower.verified = self.follower.verified.min(keep);
-        ctx.persist(self.change(WhatChanged::Truncate(keep)));
+        ctx.persist(self.change(ChangeKind::Truncate(keep)));
         if self.evaluated > keep {
-            self.recompute_tip(keep);
+            self.recompute_evaluated_values(keep);
         }
         if self.applied > keep {
-            self.show_anew(keep);
+            self.rebuild_visible_values(keep);
         }
     }
 
-    /// Takes a snapshot's values for entries that it already has, if its own values differ.
+    /// Adopts a snapshot's values for entries that are already in the log, where they differ.
     fn replace_values(&mut self, entries: &[Entry], ctx: GroupCtx<'_, '_>) {
         let mut replaced = false;
-        for (place, theirs) in entries.iter().enumerate() {
-            let (Some(theirs), Some(row)) = (theirs.row, self.log[place].row) else {
+        for (offset, theirs) in entries.iter().enumerate() {
+            let (Some(theirs), Some(row)) = (theirs.row, self.log[offset].row) else {
                 continue;
             };
             if row.evaluated && row.value == theirs.value {
                 continue;
             }
-            if let Some(mine) = self.log.get_mut(place) {
+            if let Some(mine) = self.log.get_mut(offset) {
                 mine.row = Some(theirs);
             }
             replaced = true;
             ctx.note(Kind::Evaluated {
                 node: self.id,
                 partition: self.partition,
-                position: self.log[place].position,
+                position: self.log[offset].position,
                 key: theirs.key,
                 value: theirs.value,
             });
         }
         if replaced {
-            self.show_anew(self.applied);
+            self.rebuild_visible_values(self.applied);
         }
     }
 
-    fn show_anew(&mut self, upto: u32) {
+    fn rebuild_visible_values(&mut self, upto: u32) {
         self.applied = 0;
-        self.shown.fill(Held::default());
-        self.show(upto);
+        self.visible_values.fill(Held::default());
+        self.make_visible(upto);
     }
 }
 
-/// Its lag.
+/// Measuring lag.
 impl Group {
-    /// Notes that the leader is alive.
-    fn hear(&mut self, ctx: GroupCtx<'_, '_>) {
-        self.follower.heard = Some(ctx.now);
+    fn note_leader_contact(&mut self, ctx: GroupCtx<'_, '_>) {
+        self.follower.last_heard = Some(ctx.now);
     }
 
-    /// Notes that the log has entries up to `newest` to show.
-    fn hear_news(&mut self, newest: u32, ctx: GroupCtx<'_, '_>) {
+    /// Records that entries up to `newest` are available to apply.
+    fn note_available(&mut self, newest: u32, ctx: GroupCtx<'_, '_>) {
         let known = self
             .follower
-            .news
+            .lag_marks
             .back()
             .map_or(self.applied, |(index, _)| *index);
         if newest > known.max(self.applied) {
@@ -327,23 +341,23 @@ impl Group {
                 0 => ctx.now,
                 us => LocalTime(ctx.now.0.saturating_sub_unsigned(us)),
             };
-            self.follower.news.push_back((newest, since));
+            self.follower.lag_marks.push_back((newest, since));
         }
     }
 
-    pub(crate) fn forget_old_news(&mut self) {
-        while let Some((index, _)) = self.follower.news.front()
+    pub(crate) fn drop_applied_lag_marks(&mut self) {
+        while let Some((index, _)) = self.follower.lag_marks.front()
             && *index <= self.applied
         {
-            self.follower.news.pop_front();
+            self.follower.lag_marks.pop_front();
         }
     }
 
-    /// How long it has not heard from its leader, or 0 if that is not longer than two heartbeats. After a restart,
-    /// until it hears from a leader, it is the age of its last entry.
+    /// How long the leader has been silent, or 0 if that is not longer than two heartbeats. After a restart, until a leader is
+    /// heard, this is the age of the last entry.
     pub(crate) fn silent_us(&self, now: LocalTime, settings: &Settings) -> u64 {
         let ago_us = |at: LocalTime| now.0.saturating_sub(at.0).max(0) as u64;
-        match self.follower.heard {
+        match self.follower.last_heard {
             Some(at) => Some(ago_us(at))
                 .filter(|us| *us > 2 * settings.heartbeat_us)
                 .unwrap_or(0),
@@ -351,24 +365,24 @@ impl Group {
         }
     }
 
-    /// Whether it has no working stream from a leader.
+    /// Whether this replica has no working stream from a leader.
     pub(crate) fn is_disconnected(&self, ctx: GroupCtx<'_, '_>) -> bool {
         self.leader.is_none()
             || self.follower.catching_up
             || self.silent_us(ctx.now, ctx.settings) > 2 * ctx.settings.heartbeat_us
     }
 
-    /// How far behind it is, as far as it knows. The time counts from when it first heard of an entry that it does
-    /// not show, or from when it last heard from its leader, whichever is earlier.
-    pub(crate) fn lag(&self, ctx: &Ctx<'_, crate::protocol::single_leader::SingleLeader>) -> Lag {
+    /// Returns the lag as this replica knows it. The time counts from when it first heard of an unapplied entry, or from when it
+    /// last heard from its leader, whichever is earlier.
+    pub(crate) fn lag(&self, ctx: &Ctx<'_, SingleLeader>) -> Lag {
         if self.role == Role::Leader {
             return Lag::default();
         }
-        let news = &self.follower.news;
-        let behind_us = news.front().map_or(0, |(_, since)| {
+        let lag_marks = &self.follower.lag_marks;
+        let behind_us = lag_marks.front().map_or(0, |(_, since)| {
             ctx.now.0.saturating_sub(since.0).max(0) as u64
         });
-        let newest = news.back().map_or(0, |(index, _)| *index);
+        let newest = lag_marks.back().map_or(0, |(index, _)| *index);
         Lag {
             us: behind_us.max(self.silent_us(ctx.now, ctx.settings)),
             entries: newest.saturating_sub(self.applied),

@@ -1,157 +1,58 @@
-//! The in-sync set: "done" waits for each of its members, and only members may lead.
+//! The in-sync set: a write is acknowledged once all of its members have it, and only members may lead.
 //!
-//! A leader removes a member that is silent, or that lacks a write for too long. It adds a follower that has every
-//! acknowledged write. It relies on a new set only once the keepers have it on disk. The keepers are the failover
-//! manager (or most of them), or a majority of the replicas if these elect leaders. Until then, "done" waits for the
-//! members of both sets. So whoever chooses the next leader knows a set whose members all have each acknowledged
-//! write, even if only one is left. (Kafka's in-sync replicas. Patroni's synchronous mode is alike.)
-
-use std::cmp::Reverse;
+//! A leader removes a member that is silent, or that lacks a write for too long. It adds a follower that has every acknowledged
+//! write. It relies on a new set only once the *keepers* have it on disk: most of the failover managers, or a majority of the
+//! replicas if these elect leaders. Until then, writes wait for the members of both sets. So whoever chooses the next leader
+//! knows a set whose members all have each acknowledged write, even if only one is left. (Kafka's in-sync replicas. Patroni's
+//! synchronous mode is alike.)
 
 use super::members;
-use crate::primitives::ids::{NodeId, Position};
+use crate::primitives::ids::NodeId;
 use crate::primitives::time::LocalTime;
-use crate::protocol::single_leader::elections::witness::has_witness;
-use crate::protocol::single_leader::{Body, Group, GroupCtx, Progress, WhatChanged};
+use crate::protocol::single_leader::in_sync_set::{InSync, InSyncAgreement};
+use crate::protocol::single_leader::{Body, ChangeKind, Group, GroupCtx, Progress};
 use crate::scenario::{Ack, Settings, Structure};
 use crate::trace::Kind;
 use crate::view::Role;
 
-/// An in-sync set. A later one is greater.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) struct InSync {
-    /// The epoch of the leader that made it, and its number among that leader's sets.
-    epoch: u32,
-    number: u32,
-    /// As bits.
-    members: u16,
-}
-
-/// What a leader knows of its set.
-#[derive(Clone, Copy, Debug, Default, PartialEq)]
-pub(crate) struct Agreed {
-    /// The latest set that it has asked the keepers to keep, and the nodes that have done so, as bits.
-    asked: InSync,
-    kept_by: u16,
-    /// The members of the latest set that enough keepers have on disk, as bits. 0 before the first one.
-    members: u16,
-}
-
-impl InSync {
-    /// The set with which a system begins.
-    pub(crate) fn all(structure: &Structure) -> Self {
-        InSync {
-            members: structure.replicas().fold(0, |all, node| all | node.bit()),
-            ..InSync::default()
-        }
-    }
-
-    /// Its members, as bits.
-    pub(crate) fn members(self) -> u16 {
-        self.members
-    }
-
-    /// The next leader: the replica with the longest log among those that may lead. Among equals it is `first`.
-    pub(crate) fn choose(
-        self,
-        logs: impl Iterator<Item = (NodeId, Position)>,
-        first: NodeId,
-        settings: &Settings,
-    ) -> Option<NodeId> {
-        let (members, unclean) = match settings.ack {
-            Ack::InSync { unclean, .. } => (self.members, unclean),
-            _ => (u16::MAX, false),
-        };
-        let is_member = |node: NodeId| members & node.bit() != 0;
-        let candidates = logs.filter(|(node, _)| unclean || is_member(*node));
-        let best = candidates
-            .max_by_key(|(node, last)| (is_member(*node), *last, *node == first, Reverse(*node)));
-        best.map(|(node, _)| node)
-    }
-}
-
-impl Agreed {
-    /// A new leader begins with the set by which it was chosen. The set of the very first leader counts as agreed.
-    pub(crate) fn of(asked: InSync, is_first: bool) -> Self {
-        Agreed {
-            asked,
-            kept_by: 0,
-            members: if is_first { asked.members } else { 0 },
-        }
-    }
-
-    /// A leader that goes on after a restart begins alone, since it can't know who had its last writes.
-    pub(crate) fn alone(node: NodeId, last: InSync) -> Self {
-        let asked = InSync {
-            epoch: 0,
-            members: node.bit(),
-            ..last
-        };
-        Agreed::of(asked, false)
-    }
-
-    pub(crate) fn has(&self, node: NodeId) -> bool {
-        self.asked.members & node.bit() != 0
-    }
-
-    /// The members of the set that it has asked for, and of the agreed one if there is one, as bits.
-    pub(crate) fn sets(&self) -> impl Iterator<Item = u16> {
-        [self.asked.members, self.members]
-            .into_iter()
-            .filter(|members| *members != 0)
-    }
-
-    /// Whether enough keepers keep a set of this leader.
-    pub(crate) fn seek_agreement(&self) -> bool {
-        self.members != 0
-    }
-
-    /// Whether a write can be taken: there are enough members.
-    fn is_enough(&self, min: u8) -> bool {
-        let members = match self.members {
-            0 => self.asked.members,
-            members => members,
-        };
-        members.count_ones() >= u32::from(min)
-    }
-}
-
 impl Group {
-    /// The replicas that "done" waits for, itself included, as bits.
-    pub(crate) fn in_sync_set(&self) -> u16 {
-        let Agreed { asked, members, .. } = self.leading.agreed;
+    /// The replicas that a write waits for, the leader included, as a bitmask.
+    pub(crate) fn awaited_in_sync(&self) -> u16 {
+        let InSyncAgreement {
+            proposed, members, ..
+        } = self.leading.agreement;
         let progress = self.leading.progress.iter().enumerate();
         let joining = progress.filter(|(_, progress)| progress.connected);
         let joining = joining.fold(0, |all, (node, _)| all | 1 << node);
-        asked.members | members | joining | self.id.bit()
+        proposed.members | members | joining | self.id.bit()
     }
 
-    /// How many entries all members have: Kafka's high watermark. 0 until the keepers have its set.
+    /// How many entries all members have: Kafka's high watermark. 0 until the keepers have stored a set of this leader.
     pub(crate) fn high_watermark(&self, settings: &Settings) -> u32 {
-        let members = self.in_sync_set() & !self.id.bit();
+        let members = self.awaited_in_sync() & !self.id.bit();
         let progress = self.leading.progress.iter().enumerate();
-        let of_members = progress.filter(|(node, _)| members & 1 << node != 0);
-        let counted = of_members.map(|(_, progress)| progress.counted(settings.ack_when));
-        let own = if self.leading.agreed.seek_agreement() {
+        let member_progress = progress.filter(|(node, _)| members & 1 << node != 0);
+        let counted = member_progress.map(|(_, progress)| progress.counted(settings.ack_when));
+        let on_leader = if self.leading.agreement.is_agreed() {
             self.persisted
         } else {
             0
         };
-        let held = counted.fold(own, u32::min);
+        let on_all = counted.fold(on_leader, u32::min);
         if self.has_enough_members(settings) {
-            return held;
+            return on_all;
         }
-        // With too few members, none of its own writes is committed. Its no-op is, or it could not answer reads.
+        // With too few members, none of this leader's writes is committed. Its no-op is, or it could not answer reads.
         let uncommitted = self.log.range(self.committed as usize..self.log.len());
         let mut own_entries = uncommitted.filter(|entry| entry.position.epoch == self.epoch);
         let first_write = own_entries.find(|entry| entry.row.is_some());
-        first_write.map_or(held, |entry| held.min(entry.position.index - 1))
+        first_write.map_or(on_all, |entry| on_all.min(entry.position.index - 1))
     }
 
     /// Whether the set has its minimum size, or there is no set.
     pub(crate) fn has_enough_members(&self, settings: &Settings) -> bool {
         match settings.ack {
-            Ack::InSync { min, .. } => self.leading.agreed.is_enough(min),
+            Ack::InSync { min, .. } => self.leading.agreement.has_at_least(min),
             _ => true,
         }
     }
@@ -163,46 +64,51 @@ impl Group {
             return;
         }
         let overdue = LocalTime(ctx.now.0 - 3 * ctx.settings.heartbeat_us as i64 / 2);
-        for (of, progress) in ctx.structure.replicas().zip(&self.leading.progress) {
-            if of != self.id && progress.connected && progress.heard <= overdue {
-                let number = self.leading.beats;
+        for (replica, progress) in ctx.structure.replicas().zip(&self.leading.progress) {
+            if replica != self.id && progress.connected && progress.last_heard <= overdue {
+                let number = self.leading.heartbeats;
                 for manager in ctx.structure.managers() {
-                    self.send(manager, Body::Session { of, number }, ctx);
+                    self.send(manager, Body::Session { replica, number }, ctx);
                 }
             }
         }
     }
 
-    /// A manager asks whether this replica runs, or says that another one does.
+    /// Answers a manager's liveness query about this replica, or records its confirmation that another one is alive.
     pub(crate) fn on_session(
         &mut self,
         manager: NodeId,
-        of: NodeId,
+        replica: NodeId,
         number: u32,
         ctx: GroupCtx<'_, '_>,
     ) {
-        if of == self.id {
-            self.send(manager, Body::Session { of, number }, ctx);
-        } else if let Some(progress) = self.leading.progress.get_mut(usize::from(of.0)) {
-            progress.vouched = Some(ctx.now);
+        if replica == self.id {
+            self.send(manager, Body::Session { replica, number }, ctx);
+        } else if let Some(progress) = self.leading.progress.get_mut(usize::from(replica.0)) {
+            progress.session_confirmed_at = Some(ctx.now);
         }
     }
 
     /// Counts the previous leader's silence from when this replica last heard from it, so that a dead leader leaves
     /// the set now. One more heartbeat is added, since whoever ordered the change may have heard from it that much
     /// earlier.
-    pub(crate) fn mind_last_leader(&mut self, ctx: GroupCtx<'_, '_>) {
-        let Some((last, at)) = self.follower.last_leader.zip(self.follower.heard) else {
+    pub(crate) fn backdate_last_leader(&mut self, ctx: GroupCtx<'_, '_>) {
+        let Some((last_leader, last_contact)) =
+            self.follower.last_leader.zip(self.follower.last_heard)
+        else {
             return;
         };
-        if matches!(ctx.settings.ack, Ack::InSync { .. }) || members::patience_us(ctx).is_some() {
-            let since = at.0.saturating_sub_unsigned(ctx.settings.heartbeat_us);
-            self.leading.progress[usize::from(last.0)].heard = LocalTime(since);
+        if matches!(ctx.settings.ack, Ack::InSync { .. }) || members::expel_after_us(ctx).is_some()
+        {
+            let since = last_contact
+                .0
+                .saturating_sub_unsigned(ctx.settings.heartbeat_us);
+            self.leading.progress[usize::from(last_leader.0)].last_heard = LocalTime(since);
         }
     }
 
     /// Whether a follower has lacked an entry for too long, as far as this leader can tell.
-    pub(crate) fn lacks_for_too_long(
+    pub(crate) fn lags_for_too_long(
         &self,
         progress: &Progress,
         since: LocalTime,
@@ -223,10 +129,12 @@ impl Group {
             })
     }
 
-    /// Asks the keepers to keep a new set if the members have changed, unless an earlier request is still open.
-    pub(crate) fn ask_for_set(&mut self, ctx: GroupCtx<'_, '_>) {
-        let Agreed { asked, members, .. } = self.leading.agreed;
-        if members != asked.members && asked.epoch == self.epoch {
+    /// Proposes a new set to the keepers if the members have changed, unless an earlier proposal is still pending.
+    pub(crate) fn propose_set_if_changed(&mut self, ctx: GroupCtx<'_, '_>) {
+        let InSyncAgreement {
+            proposed, members, ..
+        } = self.leading.agreement;
+        if members != proposed.members && proposed.epoch == self.epoch {
             return;
         }
         let acked = if ctx.settings.options.ack_leader_alone {
@@ -236,38 +144,41 @@ impl Group {
         };
         let progress = self.leading.progress.iter().enumerate();
         let wanted = progress.filter(|(node, progress)| {
-            let has_all = progress.counted(ctx.settings.ack_when) >= acked;
-            progress.connected && (has_all || asked.members & 1 << node != 0)
+            let is_caught_up = progress.counted(ctx.settings.ack_when) >= acked;
+            progress.connected && (is_caught_up || proposed.members & 1 << node != 0)
         });
         let wanted = wanted.fold(self.id.bit(), |all, (node, _)| all | 1 << node);
-        // Without a quorum, it can't take anybody's vote away.
-        let is_frozen = has_witness(ctx) && !self.hears_quorum(ctx);
-        let wanted = wanted | if is_frozen { asked.members } else { 0 };
+        // Without a quorum, the leader may not remove a voter.
+        let is_frozen = self.lacks_witness_quorum(ctx);
+        let wanted = wanted | if is_frozen { proposed.members } else { 0 };
         if wanted != members {
-            self.ask_to_keep(asked.number, wanted, ctx);
+            self.propose_members(proposed.number, wanted, ctx);
         }
     }
 
-    fn ask_to_keep(&mut self, after: u32, members: u16, ctx: GroupCtx<'_, '_>) {
+    fn propose_members(&mut self, previous_number: u32, members: u16, ctx: GroupCtx<'_, '_>) {
         debug_assert!(
             self.role == Role::Leader && members != 0,
             "only a leader makes a set, and never an empty one"
         );
-        let asked = InSync {
+        let proposed = InSync {
             epoch: self.epoch,
-            number: after + 1,
+            number: previous_number + 1,
             members,
         };
-        self.leading.agreed.asked = asked;
-        self.leading.agreed.kept_by = 0;
-        ctx.persist(self.change(WhatChanged::InSync { asked, by: None }));
+        self.leading.agreement.proposed = proposed;
+        self.leading.agreement.stored_by = 0;
+        ctx.persist(self.change(ChangeKind::InSync {
+            proposed,
+            source: None,
+        }));
         // Does not wait for the next heartbeat, since writes may wait for the set.
-        self.leading.beats += 1;
-        self.send_heartbeats(self.leading.beats, false, ctx);
+        self.leading.heartbeats += 1;
+        self.send_heartbeats(self.leading.heartbeats, false, ctx);
     }
 
-    /// The set that a node is asked to keep, if it is a keeper.
-    pub(crate) fn to_keep(
+    /// The set that `node` must store, if it is a keeper.
+    pub(crate) fn set_to_store(
         &self,
         node: NodeId,
         structure: &Structure,
@@ -275,36 +186,38 @@ impl Group {
     ) -> Option<InSync> {
         let is_keeper = structure.managers == 0 || structure.is_manager(node);
         let is_set = matches!(settings.ack, Ack::InSync { .. });
-        (is_set && is_keeper).then_some(self.leading.agreed.asked)
+        (is_set && is_keeper).then_some(self.leading.agreement.proposed)
     }
 
-    /// A node has this set on its disk.
-    pub(crate) fn count_kept(&mut self, by: NodeId, kept: InSync, ctx: GroupCtx<'_, '_>) {
-        let agreed = &mut self.leading.agreed;
-        if kept > agreed.asked {
-            // The node keeps a set from before this leader's restart.
-            let members = agreed.asked.members;
-            return self.ask_to_keep(kept.number, members, ctx);
+    /// Records that `keeper` has this set on its disk.
+    pub(crate) fn on_set_stored(&mut self, keeper: NodeId, stored: InSync, ctx: GroupCtx<'_, '_>) {
+        let agreement = &mut self.leading.agreement;
+        if stored > agreement.proposed {
+            // The keeper has a set from before this leader's restart.
+            let members = agreement.proposed.members;
+            return self.propose_members(stored.number, members, ctx);
         }
-        if kept != agreed.asked || agreed.members == kept.members {
+        if stored != agreement.proposed || agreement.members == stored.members {
             return;
         }
-        agreed.kept_by |= by.bit();
+        agreement.stored_by |= keeper.bit();
         // More than half of the managers are needed, or of the replicas if these elect leaders.
         let structure = ctx.structure;
-        let managers = structure.managers().fold(0, |all, node| all | node.bit());
-        let (keepers, all) = match structure.managers {
+        let managers = structure
+            .managers()
+            .fold(0, |keeper_count, node| keeper_count | node.bit());
+        let (keepers, keeper_count) = match structure.managers {
             0 => (u16::MAX, structure.nodes),
             count => (managers, count),
         };
-        if (agreed.kept_by & keepers).count_ones() > u32::from(all / 2) {
-            agreed.members = kept.members;
+        if (agreement.stored_by & keepers).count_ones() > u32::from(keeper_count / 2) {
+            agreement.members = stored.members;
             ctx.note(Kind::InSync {
                 node: self.id,
                 partition: self.partition,
-                members: kept.members,
+                members: stored.members,
             });
-            self.settle(ctx);
+            self.advance(ctx);
         }
     }
 }

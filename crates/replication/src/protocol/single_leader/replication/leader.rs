@@ -1,4 +1,5 @@
-//! The leader's work: writes, heartbeats, acknowledgements, and when the client hears "done".
+//! The leader's side of replication: it appends writes, sends heartbeats, counts acknowledgements, and answers a client once the
+//! write meets the *ack rule* (async, semi-sync, quorum and so on).
 
 use smallvec::SmallVec;
 
@@ -8,9 +9,9 @@ use crate::primitives::time::LocalTime;
 use crate::protocol::defect::{self, Defect};
 use crate::protocol::single_leader::log::{Entry, Row};
 use crate::protocol::single_leader::recovery::rejoin;
-use crate::protocol::single_leader::wire::{Pulse, Reached};
+use crate::protocol::single_leader::wire::{HeartbeatId, LogProgress};
 use crate::protocol::single_leader::{
-    Body, Group, GroupCtx, Pending, Progress, Timer, WhatChanged,
+    Body, ChangeKind, Group, GroupCtx, PendingWrite, Progress, Timer,
 };
 use crate::protocol::write_wait::replicas_needed;
 use crate::protocol::{KnownLeader, NODES_MAX, Reply};
@@ -20,7 +21,7 @@ use crate::view::Role;
 
 /// Writes and heartbeats.
 impl Group {
-    /// Takes a client's write, and computes its value.
+    /// Appends a client's write, unless it is refused, is a duplicate, or has to wait for a row lock.
     pub(crate) fn write(&mut self, mut row: Row, ctx: GroupCtx<'_, '_>) {
         let Row {
             key,
@@ -30,19 +31,19 @@ impl Group {
             ..
         } = row;
         if self.role != Role::Leader {
-            return self.not_leader(op, self.known_leader(), ctx);
+            return self.reply_not_leader(op, self.known_leader(), ctx);
         }
-        self.mind_lease(ctx);
+        self.update_lease(ctx);
         if self.leading.lease.is_lost() {
-            return self.not_leader(op, self.nobody_known(), ctx);
+            return self.reply_not_leader(op, self.unknown_leader(), ctx);
         }
-        if self.leading.hands_over.is_some() {
+        if self.leading.handover.is_some() {
             return ctx.reply(op.client, Reply::Refused { op });
         }
-        if let Some((earlier, index)) = self.same_write(row) {
-            return self.recognise(op, write, earlier, index, ctx);
+        if let Some((earlier, index)) = self.find_duplicate(row) {
+            return self.on_duplicate(op, write, earlier, index, ctx);
         }
-        if ctx.settings.options.driver_retries && self.answers_retry(row, ctx) {
+        if ctx.settings.options.driver_retries && self.absorb_retry(row, ctx) {
             return;
         }
         if !ctx.settings.options.ack_leader_alone && !self.has_enough_members(ctx.settings) {
@@ -53,16 +54,16 @@ impl Group {
         }
         row.value = self.value_of(key, change, op, ctx);
         let index = self.append(Some(row), ctx);
-        self.leading.pending.push_back(Pending {
+        self.leading.pending.push_back(PendingWrite {
             op,
             write,
             index,
             since: ctx.now,
         });
-        self.watch_the_oldest(ctx);
+        self.set_fallback_timer(ctx);
     }
 
-    /// Whether a write to this key waits for "done".
+    /// Whether a write to this key is still unacknowledged.
     fn is_locked(&self, key: KeyId) -> bool {
         let mut waiting = self.leading.pending.iter();
         waiting.any(|pending| {
@@ -72,21 +73,21 @@ impl Group {
         })
     }
 
-    /// Finds the entry of the same write, if the client has sent it before. Returns its earlier number and its index.
-    /// An entry that a failover has discarded is not in the log, so the write is appended again.
-    fn same_write(&self, row: Row) -> Option<(WriteId, u32)> {
-        let sought = Some(row.idempotency_key?);
-        let same = |row: &Row| row.idempotency_key == sought;
+    /// Finds an entry with the same idempotency key. Returns its write and its index. An entry that a failover has discarded is
+    /// not in the log, so the write is appended again.
+    fn find_duplicate(&self, row: Row) -> Option<(WriteId, u32)> {
+        let idempotency_key = Some(row.idempotency_key?);
+        let has_same_key = |row: &Row| row.idempotency_key == idempotency_key;
         let entry = self
             .log
             .iter()
-            .find(|entry| entry.row.as_ref().is_some_and(same))?;
+            .find(|entry| entry.row.as_ref().is_some_and(has_same_key))?;
         Some((entry.write()?, entry.position.index))
     }
 
-    /// Whether it already has this write, or a later one of its client, as MongoDB knows from a session's transaction number.
-    /// The client hears "done" once the existing entry meets the ack rule.
-    fn answers_retry(&mut self, Row { op, write, .. }: Row, ctx: GroupCtx<'_, '_>) -> bool {
+    /// Returns whether the leader already has this write, or a later one of its client, as MongoDB knows from a session's
+    /// transaction number. A retry is acknowledged once the existing entry meets the ack rule.
+    fn absorb_retry(&mut self, Row { op, write, .. }: Row, ctx: GroupCtx<'_, '_>) -> bool {
         if self.leading.blocked.iter().any(|row| row.op == op) {
             return true;
         }
@@ -103,8 +104,8 @@ impl Group {
         latest.write >= write
     }
 
-    /// Appends nothing. The client hears "done" once the existing entry meets the ack rule.
-    fn recognise(
+    /// Records a duplicate write, which is acknowledged once the existing entry meets the ack rule.
+    fn on_duplicate(
         &mut self,
         op: OpId,
         write: WriteId,
@@ -123,28 +124,28 @@ impl Group {
 
     fn await_entry(&mut self, op: OpId, write: WriteId, index: u32, ctx: GroupCtx<'_, '_>) {
         let pending = &mut self.leading.pending;
-        let place = pending.partition_point(|other| other.index <= index);
+        let offset = pending.partition_point(|other| other.index <= index);
         pending.insert(
-            place,
-            Pending {
+            offset,
+            PendingWrite {
                 op,
                 write,
                 index,
                 since: ctx.now,
             },
         );
-        self.settle(ctx);
+        self.advance(ctx);
     }
 
-    /// What it tells clients if it can't be sure that it still leads.
-    pub(crate) fn nobody_known(&self) -> KnownLeader {
+    /// The leader to report to clients when this replica can't be sure that it still leads.
+    pub(crate) fn unknown_leader(&self) -> KnownLeader {
         KnownLeader {
             epoch: self.epoch,
             node: None,
         }
     }
 
-    /// Appends to its own log, and streams the entry.
+    /// Appends a write, or a no-op for `None`, and streams the entry. Returns its index.
     pub(crate) fn append(&mut self, row: Option<Row>, ctx: GroupCtx<'_, '_>) -> u32 {
         debug_assert!(self.role == Role::Leader, "only a leader makes entries");
         let position = Position {
@@ -157,8 +158,8 @@ impl Group {
             stream: ctx.settings.stream,
             row,
         };
-        self.take([entry].into(), ctx);
-        self.begin_turn(position.index, ctx);
+        self.append_entries([entry].into(), ctx);
+        self.start_brief_wait(position.index, ctx);
         self.evaluate(position.index, ctx);
         self.stream_to_all(ctx);
         position.index
@@ -168,24 +169,23 @@ impl Group {
         if self.role != Role::Leader {
             return;
         }
-        self.remember_that_it_leads(ctx);
-        self.leading.beats += 1;
-        self.send_heartbeats(self.leading.beats, false, ctx);
+        self.persist_leader_role(ctx);
+        self.leading.heartbeats += 1;
+        self.send_heartbeats(self.leading.heartbeats, false, ctx);
         ctx.set_timer(Timer::Heartbeat(self.partition), ctx.settings.heartbeat_us);
         self.ask_about_sessions(ctx);
-        self.mind_standbys(ctx);
-        self.watch_majority(ctx);
+        self.update_standbys(ctx);
+        self.check_quorum(ctx);
         // The rules may have changed since the last time.
-        self.settle(ctx);
+        self.advance(ctx);
     }
 
-    /// A leader that goes on after it was replaced also does so after a restart. So its disk has to say that it
-    /// leads.
-    fn remember_that_it_leads(&mut self, ctx: GroupCtx<'_, '_>) {
-        let goes_on = self.ignores_newer_epochs(ctx.structure, ctx.settings);
-        if goes_on != self.leading.on_disk {
-            self.leading.on_disk = goes_on;
-            ctx.persist(self.change(WhatChanged::Leads(goes_on)));
+    /// A leader that ignores its replacement also keeps leading after a restart, so its role must be on disk.
+    fn persist_leader_role(&mut self, ctx: GroupCtx<'_, '_>) {
+        let keeps_leading = self.ignores_newer_epochs(ctx.structure, ctx.settings);
+        if keeps_leading != self.leading.role_on_disk {
+            self.leading.role_on_disk = keeps_leading;
+            ctx.persist(self.change(ChangeKind::Leads(keeps_leading)));
         }
     }
 
@@ -193,10 +193,10 @@ impl Group {
         self.send_heartbeats_to(u16::MAX, number, for_read, ctx);
     }
 
-    /// Sends an extra heartbeat to these nodes, as bits, so that they learn what is committed.
+    /// Sends an extra heartbeat to these nodes (a bitmask) so that they learn what is committed.
     pub(crate) fn announce_commit(&mut self, receivers: u16, ctx: GroupCtx<'_, '_>) {
-        self.leading.beats += 1;
-        self.send_heartbeats_to(receivers, self.leading.beats, false, ctx);
+        self.leading.heartbeats += 1;
+        self.send_heartbeats_to(receivers, self.leading.heartbeats, false, ctx);
     }
 
     fn send_heartbeats_to(
@@ -208,7 +208,7 @@ impl Group {
     ) {
         let is_receiver = |node: &NodeId| receivers & node.bit() != 0;
         self.leading.rounds += 1;
-        let pulse = Pulse {
+        let heartbeat = HeartbeatId {
             number,
             for_read,
             round: self.leading.rounds,
@@ -216,31 +216,31 @@ impl Group {
         };
         let settings = ctx.settings;
         let confirmed = self.confirmed_heartbeat(ctx);
-        let answer = for_read
+        let needs_ack = for_read
             || rejoin::needs_majority(ctx)
             || ctx.settings.options.steps_down
             || ctx.settings.options.failsafe_mode && ctx.settings.options.leader_lock
-            || members::patience_us(ctx).is_some()
+            || members::expel_after_us(ctx).is_some()
             || settings.fencing.is_some()
             || settings.leader_reads != LeaderReads::Local
             || ctx.structure.conflicts == Conflicts::Refuse
             || matches!(settings.ack, Ack::Standbys { .. } | Ack::InSync { .. });
-        let beat = |to, answer| Body::Heartbeat {
-            pulse,
+        let message = |to, needs_ack| Body::Heartbeat {
+            heartbeat,
             committed: self.committed,
             newest: self.newest(settings),
-            answer,
-            in_sync: self.to_keep(to, ctx.structure, settings),
+            needs_ack,
+            in_sync: self.set_to_store(to, ctx.structure, settings),
             confirmed,
         };
         for follower in ctx.structure.replicas().filter(is_receiver) {
             if follower != self.id {
-                self.send(follower, beat(follower, answer), ctx);
+                self.send(follower, message(follower, needs_ack), ctx);
             }
         }
         if !for_read {
             for manager in ctx.structure.managers().filter(is_receiver) {
-                self.send(manager, beat(manager, false), ctx);
+                self.send(manager, message(manager, false), ctx);
             }
         }
     }
@@ -248,7 +248,7 @@ impl Group {
 
 /// Acknowledgements.
 impl Group {
-    pub(crate) fn count_ack(&mut self, follower: NodeId, upto: Reached, ctx: GroupCtx<'_, '_>) {
+    pub(crate) fn count_ack(&mut self, follower: NodeId, upto: LogProgress, ctx: GroupCtx<'_, '_>) {
         let length = self.length();
         let matched = upto.persisted.index;
         if matched > length || self.position(matched) != upto.persisted {
@@ -262,38 +262,39 @@ impl Group {
         progress.applied = progress.applied.max(upto.applied.min(length));
         progress.next = progress.next.max(progress.matched + 1);
         progress.probing = false;
-        progress.out = false;
+        progress.probe_in_flight = false;
         progress.snapshot_at = None;
         if progress.matched.min(progress.counted(when)) < length {
-            self.expect_answer(follower, 0, ctx);
+            self.set_resend_timer(follower, 0, ctx);
         } else {
             ctx.cancel_timer(Timer::Resend(self.partition, follower));
         }
-        self.hear_from(follower, ctx);
+        self.note_follower_contact(follower, ctx);
         self.stream(follower, ctx);
         if is_late && ctx.settings.options.repeats_commits && ctx.settings.options.announce_commits
         {
             self.announce_commit(follower.bit(), ctx);
         }
-        self.settle(ctx);
+        self.advance(ctx);
     }
 
-    /// Checks whether it can now commit entries, say "done" to clients, or show more.
-    pub(crate) fn settle(&mut self, ctx: GroupCtx<'_, '_>) {
+    /// Advances everything that acknowledgements or time may have unblocked: commits, answers to clients, applying, and a
+    /// switchover.
+    pub(crate) fn advance(&mut self, ctx: GroupCtx<'_, '_>) {
         if self.role != Role::Leader {
             return;
         }
-        self.mind_lease(ctx);
+        self.update_lease(ctx);
         let (node, partition, epoch) = (self.id, self.partition, self.epoch);
-        let counts_sent = defect::is(ctx.structure, Defect::AckOnSend);
+        let counts_unacked = defect::is_active(ctx.structure, Defect::AckOnSend);
         let persisted = |progress: &Progress| {
-            if counts_sent {
+            if counts_unacked {
                 i64::from(progress.next) - 1
             } else {
                 i64::from(progress.matched)
             }
         };
-        let held = match ctx.settings.ack {
+        let committable = match ctx.settings.ack {
             // Nothing is left to commit.
             _ if self.committed >= self.length() => self.committed,
             Ack::InSync { .. } if ctx.settings.options.ack_high_watermark => {
@@ -301,23 +302,23 @@ impl Group {
             }
             _ => self.reached_by_majority(persisted, i64::from(self.persisted)) as u32,
         };
-        let held = self.agreed_by_members(held, ctx);
-        let commits = held > self.committed && self.position(held).epoch == epoch;
+        let committable = self.committable_with_members(committable, ctx);
+        let commits = committable > self.committed && self.position(committable).epoch == epoch;
         if commits {
-            self.committed = held;
+            self.committed = committable;
             ctx.note(Kind::Committed {
                 node,
                 partition,
-                position: self.position(held),
+                position: self.position(committable),
             });
         }
-        self.consider_coming_back(ctx);
-        let waited = self.leading.pending.len();
+        self.consider_resuming_semi_sync(ctx);
+        let pending_before = self.leading.pending.len();
         while self.leading.lease.is_held()
             && let Some(oldest) = self.leading.pending.front()
-            && self.enough(oldest.index, ctx)
+            && self.meets_ack_rule(oldest.index, ctx)
         {
-            let Pending {
+            let PendingWrite {
                 op, write, index, ..
             } = *oldest;
             self.leading.pending.pop_front();
@@ -331,78 +332,79 @@ impl Group {
                 version,
                 epoch,
             });
-            // The write is shown first, so that a client that hears "done" and reads here sees it.
+            // Applies the write first, so that a client that reads here after the acknowledgement sees it.
             self.apply(ctx);
             ctx.reply(op.client, Reply::Done { op, version });
         }
-        self.pass_what_nobody_waits_for(ctx);
-        if self.leading.pending.len() < waited {
+        self.advance_unawaited_entries(ctx);
+        if self.leading.pending.len() < pending_before {
             for row in std::mem::take(&mut self.leading.blocked) {
                 self.write(row, ctx);
             }
         }
-        self.watch_the_oldest(ctx);
+        self.set_fallback_timer(ctx);
         self.apply(ctx);
         self.trim(ctx);
-        self.answer_waiting(ctx);
+        self.answer_queued_reads(ctx);
         if commits && ctx.settings.options.announce_commits {
             self.announce_commit(u16::MAX, ctx);
         }
-        self.go_on_handing_over(ctx);
+        self.advance_handover(ctx);
     }
 
-    /// Counts entries that no client waits for, such as no-ops. The same rule decides when they are shown.
-    fn pass_what_nobody_waits_for(&mut self, ctx: GroupCtx<'_, '_>) {
+    /// Advances `acked` over entries that no client waits for, such as no-ops. The ack rule decides when these become visible
+    /// too.
+    fn advance_unawaited_entries(&mut self, ctx: GroupCtx<'_, '_>) {
         let oldest = self.leading.pending.front();
-        let before = oldest.map_or(self.length(), |oldest| oldest.index - 1);
-        while self.leading.acked < before && self.enough(self.leading.acked + 1, ctx) {
+        let limit = oldest.map_or(self.length(), |oldest| oldest.index - 1);
+        while self.leading.acked < limit && self.meets_ack_rule(self.leading.acked + 1, ctx) {
             self.leading.acked += 1;
         }
     }
 
     /// Whether the ack rule is met for an entry of its own log.
-    fn enough(&self, index: u32, ctx: GroupCtx<'_, '_>) -> bool {
+    fn meets_ack_rule(&self, index: u32, ctx: GroupCtx<'_, '_>) -> bool {
         let settings = ctx.settings;
-        let counted = self.have(index, settings) >= self.need(settings);
+        let has_enough_replicas = self.acks_received(index, settings) >= self.acks_needed(settings);
         self.persisted >= index
             && match settings.ack {
                 Ack::Quorum => {
                     self.committed >= index
                         && (settings.ack_when != AckWhen::Applied
-                            || counted && self.members_show(index, ctx))
+                            || has_enough_replicas && self.all_members_applied(index, ctx))
                 }
-                Ack::SemiSync { .. } => counted || index <= self.leading.timed_out,
+                Ack::SemiSync { .. } => has_enough_replicas || index <= self.leading.timed_out,
                 Ack::InSync { .. } if ctx.settings.options.ack_leader_alone => true,
                 Ack::InSync { .. } => {
-                    counted
-                        && self.leading.agreed.seek_agreement()
+                    has_enough_replicas
+                        && self.leading.agreement.is_agreed()
                         && self.has_enough_members(settings)
                 }
-                _ => counted,
+                _ => has_enough_replicas,
             }
     }
 
     /// How many replicas the ack rule waits for, itself included.
-    pub(crate) fn need(&self, settings: &Settings) -> u8 {
+    pub(crate) fn acks_needed(&self, settings: &Settings) -> u8 {
         let nodes = self.leading.progress.len() as u8;
         replicas_needed(settings.ack, nodes, self.leading.fallen_back, || {
-            self.in_sync_set()
+            self.awaited_in_sync()
         })
     }
 
     /// How many of the replicas that the ack rule counts have an entry, itself included.
-    pub(crate) fn have(&self, index: u32, settings: &Settings) -> u8 {
+    pub(crate) fn acks_received(&self, index: u32, settings: &Settings) -> u8 {
         let followers = match settings.ack {
             Ack::Standbys { count, first, list } => {
                 self.standbys_with(index, count, first, list, settings)
             }
-            Ack::InSync { .. } => self.followers_with(index, self.in_sync_set(), settings),
+            Ack::InSync { .. } => self.followers_with(index, self.awaited_in_sync(), settings),
             _ => self.followers_with(index, u16::MAX, settings),
         };
         followers as u8 + u8::from(self.persisted >= index)
     }
 
-    /// How many followers have an entry, of those in `among`, as bits.
+    /// How many followers have an entry, of those in `among`, as a bitmask.
     fn followers_with(&self, index: u32, among: u16, settings: &Settings) -> usize {
         let others = self.leading.progress.iter().enumerate();
         others
@@ -438,14 +440,14 @@ impl Group {
     }
 
     /// The highest value that a majority of the replicas has reached. The leader's own value is `own`.
-    pub(crate) fn reached_by_majority(&self, of: impl Fn(&Progress) -> i64, own: i64) -> i64 {
+    pub(crate) fn reached_by_majority(&self, value_of: impl Fn(&Progress) -> i64, own: i64) -> i64 {
         let progress = self.leading.progress.iter().enumerate();
         let mut reached: SmallVec<i64, NODES_MAX> = progress
             .map(|(node, progress)| {
                 if node == usize::from(self.id.0) {
                     own
                 } else {
-                    of(progress)
+                    value_of(progress)
                 }
             })
             .collect();
@@ -457,70 +459,73 @@ impl Group {
     /// been sent everything again.
     ///
     /// Called with each heartbeat, and whenever a follower answers.
-    pub(crate) fn mind_standbys(&mut self, ctx: GroupCtx<'_, '_>) {
-        let (list, is_set) = match ctx.settings.ack {
+    pub(crate) fn update_standbys(&mut self, ctx: GroupCtx<'_, '_>) {
+        let (list, uses_in_sync_set) = match ctx.settings.ack {
             Ack::Standbys { list, .. } => (list, false),
             Ack::InSync { .. } => (ctx.structure.replicas().collect(), true),
-            _ => return self.leading.watching_since = None,
+            _ => return self.leading.standby_check_since = None,
         };
-        let since = *self.leading.watching_since.get_or_insert_with(|| {
-            let agreed = self.leading.agreed;
-            for (of, progress) in self.leading.progress.iter_mut().enumerate() {
-                progress.heard = ctx.now;
-                if is_set {
-                    progress.connected = agreed.has(NodeId(of as u8));
+        let since = *self.leading.standby_check_since.get_or_insert_with(|| {
+            let agreement = self.leading.agreement;
+            for (standby, progress) in self.leading.progress.iter_mut().enumerate() {
+                progress.last_heard = ctx.now;
+                if uses_in_sync_set {
+                    progress.connected = agreement.is_proposed_member(NodeId(standby as u8));
                 }
             }
             ctx.now
         });
         let (node, partition, length) = (self.id, self.partition, self.length());
-        for of in list.iter().filter(|of| *of != node) {
-            let Some(progress) = self.leading.progress.get(usize::from(of.0)) else {
+        for standby in list.iter().filter(|standby| *standby != node) {
+            let Some(progress) = self.leading.progress.get(usize::from(standby.0)) else {
                 continue;
             };
-            let is_over = |since: LocalTime, us| since.0.saturating_add_unsigned(us) <= ctx.now.0;
+            let has_elapsed =
+                |since: LocalTime, us| since.0.saturating_add_unsigned(us) <= ctx.now.0;
             let timeout_us = ctx.settings.failure_timeout_us;
-            let has_session = matches!(ctx.settings.ack, Ack::InSync { timeout_us, .. } if !is_over(progress.heard, timeout_us))
-                && progress.vouched.is_some_and(|at| !is_over(at, timeout_us));
-            let silent = is_over(progress.heard, timeout_us) && !has_session;
+            let has_session = matches!(ctx.settings.ack, Ack::InSync { timeout_us, .. } if !has_elapsed(progress.last_heard, timeout_us))
+                && progress
+                    .session_confirmed_at
+                    .is_some_and(|at| !has_elapsed(at, timeout_us));
+            let is_silent = has_elapsed(progress.last_heard, timeout_us) && !has_session;
             let sent_all = !progress.probing && progress.next > length;
-            let connected = !silent
+            let connected = !is_silent
                 && (progress.connected || sent_all)
-                && !self.lacks_for_too_long(progress, since, ctx);
+                && !self.lags_for_too_long(progress, since, ctx);
             if connected == progress.connected {
                 continue;
             }
-            let progress = &mut self.leading.progress[usize::from(of.0)];
+            let progress = &mut self.leading.progress[usize::from(standby.0)];
             progress.connected = connected;
-            if silent {
-                // Messages to it may be lost, so it has to say again how far it is.
+            if is_silent {
+                // Messages to the follower may be lost, so its log must be probed again.
                 progress.next = progress.matched + 1;
-                (progress.probing, progress.out) = (true, false);
+                (progress.probing, progress.probe_in_flight) = (true, false);
             }
-            if !is_set {
+            if !uses_in_sync_set {
                 ctx.note(Kind::Standby {
                     node,
                     partition,
-                    of,
+                    of: standby,
                     connected,
                 });
             }
         }
-        if is_set {
-            self.ask_for_set(ctx);
+        if uses_in_sync_set {
+            self.propose_set_if_changed(ctx);
         }
     }
 
-    pub(crate) fn hear_from(&mut self, follower: NodeId, ctx: GroupCtx<'_, '_>) {
-        self.leading.progress[usize::from(follower.0)].heard = ctx.now;
-        self.mind_standbys(ctx);
+    pub(crate) fn note_follower_contact(&mut self, follower: NodeId, ctx: GroupCtx<'_, '_>) {
+        self.leading.progress[usize::from(follower.0)].last_heard = ctx.now;
+        self.update_standbys(ctx);
     }
 }
 
 /// Semi-sync.
 impl Group {
-    /// Limits how long the oldest waiting write waits for followers.
-    fn watch_the_oldest(&mut self, ctx: GroupCtx<'_, '_>) {
+    /// Sets the semi-sync timeout for the oldest pending write.
+    fn set_fallback_timer(&mut self, ctx: GroupCtx<'_, '_>) {
         let timer = Timer::FallBack(self.partition);
         match (ctx.settings.ack, self.leading.pending.front()) {
             (Ack::SemiSync { timeout_us, .. }, Some(oldest))
@@ -558,11 +563,11 @@ impl Group {
                 _ => self.leading.fallen_back = true,
             }
             ctx.note(Kind::FellBack { node, partition });
-            self.settle(ctx);
+            self.advance(ctx);
         }
     }
 
-    fn consider_coming_back(&mut self, ctx: GroupCtx<'_, '_>) {
+    fn consider_resuming_semi_sync(&mut self, ctx: GroupCtx<'_, '_>) {
         let (node, partition) = (self.id, self.partition);
         match ctx.settings.ack {
             Ack::SemiSync { k, .. } => {

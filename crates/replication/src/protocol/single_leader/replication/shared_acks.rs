@@ -1,4 +1,4 @@
-//! Acknowledgements that go to every member, so that none has to wait for the leader's word.
+//! The option `acks_to_all`: acknowledgements go to every member, so that none has to wait for the leader to announce a commit.
 //!
 //! A member commits by the leader's own rule: an entry of the current epoch that a majority has on disk, and every member that
 //! the leader waits for. If such a message is lost, the member still hears of the commit from the leader.
@@ -9,66 +9,67 @@ use crate::protocol::NODES_MAX;
 use crate::protocol::single_leader::{Body, Group, GroupCtx};
 use crate::view::Role;
 
-/// What a member has heard and said.
+/// The acknowledgements that a member has received and sent.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct SharedAcks {
-    /// By replica: the last entry that it had on disk while it followed the leader that made this entry.
-    has: [Position; NODES_MAX],
-    /// Whom the leader waits for beyond a majority, as bits; `None` until it has said so.
+    /// By replica: the last entry that it had on disk while it followed that entry's leader.
+    persisted: [Position; NODES_MAX],
+    /// The members that the leader waits for beyond a majority, as a bitmask; `None` until it has announced them.
     awaited: Option<u16>,
-    /// How many final entries it has begun to apply.
+    /// How many committed entries are scheduled to be applied.
     delivered: u32,
 }
 
 impl SharedAcks {
-    pub fn hear(&mut self, from: NodeId, upto: Position, awaited: Option<u16>) {
-        let has = &mut self.has[usize::from(from.0)];
-        if upto > *has {
-            (*has, self.awaited) = (upto, awaited.or(self.awaited));
+    pub fn record_ack(&mut self, from: NodeId, upto: Position, awaited: Option<u16>) {
+        let persisted = &mut self.persisted[usize::from(from.0)];
+        if upto > *persisted {
+            (*persisted, self.awaited) = (upto, awaited.or(self.awaited));
         }
     }
 
-    /// Call this after every event.
-    pub fn mind(&mut self, log: &mut Group, ctx: GroupCtx<'_, '_>) {
-        let leads = log.role == Role::Leader;
-        let upto = log.position(if leads {
-            log.persisted
+    /// Broadcasts this member's progress, and commits and applies what the acknowledgements allow. Call this after every event.
+    pub fn after_event(&mut self, group: &mut Group, ctx: GroupCtx<'_, '_>) {
+        let leads = group.role == Role::Leader;
+        let upto = group.position(if leads {
+            group.persisted
         } else {
-            log.persisted.min(log.follower.verified)
+            group.persisted.min(group.follower.verified)
         });
-        if upto.epoch == log.epoch && upto > self.has[usize::from(log.id.0)] {
-            let awaited = leads.then(|| members::patience_us(ctx).map_or(0, |_| log.members()));
-            self.hear(log.id, upto, awaited);
+        if upto.epoch == group.epoch && upto > self.persisted[usize::from(group.id.0)] {
+            let waits_for_all = members::expel_after_us(ctx).is_some();
+            let awaited = leads.then(|| if waits_for_all { group.members() } else { 0 });
+            self.record_ack(group.id, upto, awaited);
             // The leader gets the usual acknowledgement.
             for other in ctx
                 .structure
                 .replicas()
-                .filter(|other| *other != log.id && Some(*other) != log.leader)
+                .filter(|other| *other != group.id && Some(*other) != group.leader)
             {
-                log.send(other, Body::Has { upto, awaited }, ctx);
+                group.send(other, Body::PeerAck { upto, awaited }, ctx);
             }
         }
         if !leads {
-            let known = self.has.iter().filter(|at| {
-                at.epoch == log.epoch && at.index <= upto.index && log.position(at.index) == **at
+            let in_own_log = self.persisted.iter().filter(|position| {
+                position.epoch == group.epoch
+                    && position.index <= upto.index
+                    && group.position(position.index) == **position
             });
-            let last = known
-                .filter(|at| self.is_final(**at, ctx.structure.majority()))
+            let last = in_own_log
+                .filter(|position| self.is_committed(**position, ctx.structure.majority()))
                 .max();
-            log.committed = log.committed.max(last.map_or(0, |at| at.index));
+            group.committed = group.committed.max(last.map_or(0, |last| last.index));
         }
-        let final_here = log.committed.min(log.persisted);
-        if final_here > std::mem::replace(&mut self.delivered, final_here) {
-            log.apply_later_up_to(final_here, ctx);
+        let appliable = group.committed.min(group.persisted);
+        if appliable > std::mem::replace(&mut self.delivered, appliable) {
+            group.apply_later_up_to(appliable, ctx);
         }
     }
 
-    fn is_final(&self, at: Position, majority: usize) -> bool {
-        let holders = self
-            .has
-            .iter()
-            .enumerate()
-            .filter(|(_, has)| has.epoch == at.epoch && has.index >= at.index);
+    fn is_committed(&self, position: Position, majority: usize) -> bool {
+        let holders = self.persisted.iter().enumerate().filter(|(_, persisted)| {
+            persisted.epoch == position.epoch && persisted.index >= position.index
+        });
         let holders = holders.fold(0_u16, |all, (node, _)| all | 1 << node);
         holders.count_ones() as usize >= majority
             && self.awaited.is_some_and(|awaited| awaited & !holders == 0)

@@ -1,4 +1,6 @@
-//! The leader's stream to each follower: batches, repeated messages, and snapshots.
+//! The leader's replication stream to each follower: batches, retransmissions and snapshots.
+//!
+//! While the leader is *probing* for the index where a follower's log diverges, it sends one message at a time.
 
 use std::sync::Arc;
 
@@ -6,13 +8,18 @@ use smallvec::SmallVec;
 
 use crate::primitives::ids::NodeId;
 use crate::protocol::single_leader::log::Entry;
-use crate::protocol::single_leader::reads::confirms_by_write;
 use crate::protocol::single_leader::{Body, Group, GroupCtx, Timer};
+use crate::scenario::LeaderReads;
 use crate::trace::Kind;
 use crate::view::Role;
 
-/// How many entries a catch-up sends at once.
-const BATCH: usize = 64;
+/// The maximum number of entries in one message.
+const BATCH_MAX: usize = 64;
+
+/// Whether a leader appends a no-op for each read that it confirms.
+pub(crate) fn confirms_by_write(ctx: GroupCtx<'_, '_>) -> bool {
+    ctx.settings.options.confirms_by_write && ctx.settings.leader_reads == LeaderReads::Confirmed
+}
 
 impl Group {
     /// Sends every follower the entries that it has not been sent yet.
@@ -29,7 +36,7 @@ impl Group {
             let sendable = self.sendable(ctx);
             let progress = &self.leading.progress[usize::from(follower.0)];
             let nothing_new = progress.next > sendable && !progress.probing;
-            if nothing_new || (progress.probing && progress.out) {
+            if nothing_new || (progress.probing && progress.probe_in_flight) {
                 return;
             }
             if progress.next <= self.trimmed {
@@ -37,13 +44,13 @@ impl Group {
             }
             let previous = self.position(progress.next - 1);
             let until = sendable.max(previous.index) as usize;
-            let rest = self.log.range(previous.index as usize..until);
-            let entries: SmallVec<Entry, 1> = rest.take(BATCH).copied().collect();
+            let unsent = self.log.range(previous.index as usize..until);
+            let entries: SmallVec<Entry, 1> = unsent.take(BATCH_MAX).copied().collect();
             let (committed, attempt) = (self.committed, progress.attempt);
             let progress = &mut self.leading.progress[usize::from(follower.0)];
             progress.next += entries.len() as u32;
-            progress.out = true;
-            let first_out =
+            progress.probe_in_flight = true;
+            let is_only_in_flight =
                 progress.probing || progress.matched + 1 + entries.len() as u32 >= progress.next;
             self.send(
                 follower,
@@ -56,8 +63,8 @@ impl Group {
                 },
                 ctx,
             );
-            if first_out {
-                self.expect_answer(follower, 0, ctx);
+            if is_only_in_flight {
+                self.set_resend_timer(follower, 0, ctx);
             }
         }
     }
@@ -71,22 +78,22 @@ impl Group {
         }
     }
 
-    /// A leader that goes on after a restart sends only what is on its disk. Otherwise a crash could remove an entry that it
-    /// has sent, and it would give the same position to another write. So does one that took its epoch itself,
-    /// because a crash could make it take that epoch again.
+    /// Whether the leader sends only persisted entries. One that keeps leading after a restart must: otherwise a crash could
+    /// remove an entry that it has sent, and it would reuse the position for another write. So must one that assigned its epoch
+    /// to itself, because a crash could make it take that epoch again.
     pub(crate) fn sends_from_disk(&self, ctx: GroupCtx<'_, '_>) -> bool {
-        self.ignores_newer_epochs(ctx.structure, ctx.settings) || self.has_taken_epoch(ctx)
+        self.ignores_newer_epochs(ctx.structure, ctx.settings) || self.has_self_assigned_epoch(ctx)
     }
 
-    /// Sends a snapshot to a follower that needs trimmed entries: everything that reads show here, at once.
+    /// Sends the applied prefix of the log as a snapshot, to a follower that needs trimmed entries.
     fn send_snapshot(&mut self, follower: NodeId, ctx: GroupCtx<'_, '_>) {
-        // Only entries that reads show are trimmed, so these are all that the follower needs.
-        let shown = self.log.range(0..self.applied as usize);
-        let entries: Arc<[Entry]> = shown.copied().collect();
+        // Only applied entries are trimmed, so these are all that the follower needs.
+        let applied = self.log.range(0..self.applied as usize);
+        let entries: Arc<[Entry]> = applied.copied().collect();
         let progress = &mut self.leading.progress[usize::from(follower.0)];
         progress.next = self.applied + 1;
         progress.probing = true;
-        progress.out = true;
+        progress.probe_in_flight = true;
         progress.snapshot_at = Some(ctx.now);
         let (committed, attempt) = (self.committed, progress.attempt);
         self.send(
@@ -98,14 +105,19 @@ impl Group {
             },
             ctx,
         );
-        self.expect_answer(follower, ctx.settings.snapshot_us, ctx);
+        self.set_resend_timer(follower, ctx.settings.snapshot_us, ctx);
     }
 
     /// Sets the timer after which unacknowledged entries are sent again. The wait begins when the last of them has
     /// left.
-    pub(crate) fn expect_answer(&self, follower: NodeId, takes_us: u64, ctx: GroupCtx<'_, '_>) {
-        let patience_us = takes_us + ctx.patience_us((self.id, follower, self.partition));
-        ctx.set_timer(Timer::Resend(self.partition, follower), patience_us);
+    pub(crate) fn set_resend_timer(
+        &self,
+        follower: NodeId,
+        transfer_us: u64,
+        ctx: GroupCtx<'_, '_>,
+    ) {
+        let timeout_us = transfer_us + ctx.patience_us((self.id, follower, self.partition));
+        ctx.set_timer(Timer::Resend(self.partition, follower), timeout_us);
     }
 
     pub(crate) fn resend(&mut self, follower: NodeId, ctx: GroupCtx<'_, '_>) {
@@ -120,39 +132,39 @@ impl Group {
         let progress = &mut self.leading.progress[usize::from(follower.0)];
         progress.next = next.unwrap_or(progress.matched + 1);
         progress.probing = true;
-        progress.out = false;
+        progress.probe_in_flight = false;
         progress.attempt += 1;
         self.stream(follower, ctx);
     }
 
-    /// The follower's log differs at the place that was tried. In the ordinary stream this means that a message is
-    /// missing, and the resend timer handles that. While probing, the follower says where to try next.
+    /// Handles a follower's rejection. Outside probing, it means that a message is missing, which the resend timer handles. While
+    /// probing, the follower says where to try next.
     pub(crate) fn on_append_rejected(
         &mut self,
         follower: NodeId,
         try_after: u32,
-        asks: bool,
+        is_catch_up: bool,
         ctx: GroupCtx<'_, '_>,
     ) {
         let length = self.length();
         let progress = &mut self.leading.progress[usize::from(follower.0)];
-        let patience_us = (ctx.settings.resend_us + ctx.settings.snapshot_us) as i64;
+        let timeout_us = (ctx.settings.resend_us + ctx.settings.snapshot_us) as i64;
         let snapshot_under_way = progress
             .snapshot_at
-            .is_some_and(|at| ctx.now.0 - at.0 < patience_us);
-        if snapshot_under_way || !(asks || progress.probing) {
-            return self.hear_from(follower, ctx);
+            .is_some_and(|at| ctx.now.0 - at.0 < timeout_us);
+        if snapshot_under_way || !(is_catch_up || progress.probing) {
+            return self.note_follower_contact(follower, ctx);
         }
-        let has = try_after.min(length);
+        let follower_length = try_after.min(length);
         // If it has acknowledged more than that, it has lost its disk since.
-        progress.matched = progress.matched.min(has);
-        progress.received = progress.received.min(has);
-        progress.applied = progress.applied.min(has);
-        self.stream_from(follower, Some(has + 1), ctx);
-        self.hear_from(follower, ctx);
+        progress.matched = progress.matched.min(follower_length);
+        progress.received = progress.received.min(follower_length);
+        progress.applied = progress.applied.min(follower_length);
+        self.stream_from(follower, Some(follower_length + 1), ctx);
+        self.note_follower_contact(follower, ctx);
     }
 
-    /// Trims the log to the length that the settings ask for, but only entries that reads show.
+    /// Trims the log to the length that the settings ask for, but only applied entries.
     pub(crate) fn trim(&mut self, ctx: GroupCtx<'_, '_>) {
         let Some(keeps) = ctx.settings.log_keeps else {
             return;
