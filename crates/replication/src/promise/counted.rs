@@ -1,4 +1,4 @@
-//! One monitor that only counts, and the types of its results.
+//! A wrapper that counts how often a monitor tests and breaks its promise, without explaining violations.
 
 pub use crate::facts::LostWrite;
 use crate::promise::Promise;
@@ -12,12 +12,10 @@ pub(crate) struct Promises(u32);
 const _: () = assert!(Promise::COUNT <= u32::BITS as usize);
 
 impl Promises {
-    /// Whether the set has this promise.
     pub fn contains(self, promise: Promise) -> bool {
         self.0 >> promise.number() & 1 == 1
     }
 
-    /// Whether the set is empty.
     pub fn is_empty(self) -> bool {
         self.0 == 0
     }
@@ -33,18 +31,16 @@ impl FromIterator<Promise> for Promises {
 /// How often a run tested and broke a promise.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Count {
-    /// How often it was tested.
     pub tested: u32,
-    /// How often it was broken.
     pub broken: u32,
 }
 
-/// A monitor, and what it has counted.
+/// A monitor with its counts.
 #[derive(Debug)]
 pub(super) struct Counted<M: Declared> {
     monitor: M,
     /// New findings. Empty between two calls.
-    found: Vec<M::Finding>,
+    findings: Vec<M::Finding>,
     count: Count,
 }
 
@@ -66,27 +62,29 @@ impl<M: Declared> Counted<M> {
     pub fn new(monitor: M) -> Self {
         Counted {
             monitor,
-            found: Vec::new(),
+            findings: Vec::new(),
             count: Count::default(),
         }
     }
 
-    pub fn observe(&mut self, what: &[Record], lost: &mut Vec<LostWrite>) {
-        self.monitor.observe(what, &mut self.found);
+    /// Passes the next group of records to the monitor. Adds the acknowledged writes that it finds lost to `lost_writes`.
+    pub fn observe(&mut self, records: &[Record], lost_writes: &mut Vec<LostWrite>) {
+        self.monitor.observe(records, &mut self.findings);
         // One call tests the promise at most once.
-        self.count.tested += u32::from(self.monitor.checked() > self.count.tested);
-        if !self.found.is_empty() {
-            lost.extend(self.found.iter().filter_map(M::lost_write));
-            self.count.broken += self.found.len() as u32;
-            self.found.clear();
+        self.count.tested += u32::from(self.monitor.times_tested() > self.count.tested);
+        if !self.findings.is_empty() {
+            lost_writes.extend(self.findings.iter().filter_map(M::lost_write));
+            self.count.broken += self.findings.len() as u32;
+            self.findings.clear();
         }
     }
 
+    /// Tells the monitor that all records of the current moment have been observed.
     pub fn settle(&mut self) {
-        // Most monitors have nothing to settle. With a list of its own, this then compiles to nothing.
-        let mut found = Vec::new();
-        self.monitor.settle(&mut found);
-        self.count.broken += found.len() as u32;
+        // Most monitors have nothing to settle. With a local vector, this then compiles to nothing.
+        let mut findings = Vec::new();
+        self.monitor.settle(&mut findings);
+        self.count.broken += findings.len() as u32;
     }
 
     pub fn count(&self) -> Count {

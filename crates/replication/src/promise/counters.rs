@@ -1,41 +1,42 @@
-//! Monitors that only count: for a survey of many runs, which keeps only sums.
+//! The monitors of a set of promises in counting mode, for surveys of many runs, which keep only totals.
 //!
-//! They look at each record once, as it happens, and keep no trace. [`Watch`](super::Watch) gets the same
+//! They process each record once, as it happens, and keep no trace. [`Watch`](super::Watch) gets the same
 //! numbers from the same run, and a test compares the two.
 
 use crate::primitives::in_place::clone_in_place;
 use crate::promise::Promise;
 use crate::promise::counted::{Count, LostWrite, Promises};
-use crate::promise::watch::{Counting, RecordFilter};
+use crate::promise::records::RecordFilter;
+use crate::promise::watch::CountingMonitors;
 use crate::scenario::Scenario;
 use crate::trace::{Kind, Record};
 
 /// The monitors of some promises.
 #[derive(Debug)]
 pub(crate) struct Counters {
-    monitors: Counting,
-    lost: Vec<LostWrite>,
+    monitors: CountingMonitors,
+    lost_writes: Vec<LostWrite>,
 }
 
-clone_in_place!(Counters: monitors, lost);
+clone_in_place!(Counters: monitors, lost_writes);
 
 impl Counters {
     /// Monitors that have seen nothing yet.
     pub fn new(scenario: &Scenario, promises: Promises) -> Self {
         Counters {
-            monitors: Counting::new(scenario, promises),
-            lost: Vec::new(),
+            monitors: CountingMonitors::new(scenario, promises),
+            lost_writes: Vec::new(),
         }
     }
 
-    /// Whether a monitor may need such a record.
+    /// Whether any monitor may need records of this kind.
     pub fn hears(kind: &Kind) -> bool {
         RecordFilter::of(kind) != RecordFilter::NOTHING
     }
 
-    /// Looks at what happened next: one record, or several that [belong](super::belongs) together.
-    pub fn observe(&mut self, what: &[Record]) {
-        self.monitors.observe(what, &mut self.lost);
+    /// Processes the next record, or the next group of records, such as all siblings that a read returned.
+    pub fn observe(&mut self, records: &[Record]) {
+        self.monitors.observe(records, &mut self.lost_writes);
     }
 
     /// Call this when all records of one moment have been observed.
@@ -50,6 +51,6 @@ impl Counters {
 
     /// The acknowledged writes that were lost. This needs a monitor for [`Promise::NoAckedWriteLost`].
     pub fn lost(&self) -> &[LostWrite] {
-        &self.lost
+        &self.lost_writes
     }
 }

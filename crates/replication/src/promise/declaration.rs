@@ -1,7 +1,7 @@
-//! What each promise declares beside its monitor.
+//! The metadata of each promise (texts, glossary entry, fixes), which is declared in its monitor's file.
 //!
 //! The declarations exist only at compile time. Each field becomes a table of its own and a method of [`Promise`]. So
-//! a part of the page contains only the texts that it asks for.
+//! a WebAssembly chunk of the page contains only the texts that it uses.
 //!
 //! The texts are English. Those that the page shows are marked with `msg!`, and are translated where they are shown.
 
@@ -12,11 +12,12 @@ use crate::primitives::promise::{Promise, with_promises};
 use crate::promise::{Monitor, monitors};
 use crate::scenario::Scenario;
 
-/// A monitor of [the list](with_promises). It also has `fn new(&Scenario) -> Self`.
+/// A monitor of a promise in [the list](with_promises), with its metadata. Implementers also have `fn new(&Scenario) -> Self`.
 pub(crate) trait Declared: Monitor {
     const PROMISE: Declaration;
 }
 
+/// Defines `Declaration`, and for each of its fields a method of [`Promise`] that looks the value up in a table.
 macro_rules! declaration {
     ($($(#[$doc:meta])* $field:ident: $Type:ty,)*) => {
         pub(crate) struct Declaration {
@@ -27,10 +28,10 @@ macro_rules! declaration {
             $($(#[$doc])* pub const fn $field(self) -> $Type {
                 const TABLE: &[$Type; Promise::COUNT] = &{
                     let mut table = [DECLARATIONS[0].$field; Promise::COUNT];
-                    let mut number = 0;
-                    while number < table.len() {
-                        table[number] = DECLARATIONS[number].$field;
-                        number += 1;
+                    let mut index = 0;
+                    while index < table.len() {
+                        table[index] = DECLARATIONS[index].$field;
+                        index += 1;
                     }
                     table
                 };
@@ -41,32 +42,32 @@ macro_rules! declaration {
 }
 
 declaration! {
-    /// Its name on the screen.
+    /// The display name.
     title: &'static str,
-    /// What it means, in a few plain words.
+    /// A summary in a few plain words.
     meaning: &'static str,
-    /// Its entry in the glossary, with its definition.
+    /// The glossary entry, with the definition.
     #[doc(hidden)]
     term: GlossaryEntry,
-    /// What tests it. Until that happens, it is unknown.
+    /// The event that tests the promise. Until it happens, the state is unknown.
     tested_by: &'static str,
     /// What the definition leaves open, and how the monitor decides.
     details: &'static [&'static str],
-    /// Its source in the literature.
+    /// The source in the literature.
     source: Option<&'static str>,
-    /// A story in `scenarios/` that breaks it.
+    /// A story in `scenarios/` that breaks the promise.
     #[doc(hidden)]
     story: &'static str,
     /// What a violation means, for somebody who sees one for the first time.
     #[doc(hidden)]
     harm: &'static str,
-    /// The same if a read shows the violation. `{who}` read `{value}` of `{key}` from `{copy}`, and had seen `{newer}`.
+    /// The harm text if a read shows the violation. `{who}` read `{value}` of `{key}` from `{copy}`, and had seen `{newer}`.
     #[doc(hidden)]
     harm_to_reader: Option<&'static str>,
-    /// What its monitor counts: the word for one, and for many.
+    /// The noun for what the monitor counts: singular and plural.
     #[doc(hidden)]
     counted: [&'static str; 2],
-    /// How often it was broken. `{count}` is like "2 reads", and `{share}` like "2 of 9 reads".
+    /// A template for the number of violations. `{count}` is like "2 reads", and `{share}` like "2 of 9 reads".
     #[doc(hidden)]
     tally: &'static str,
     /// The changes that theory suggests, the most likely first: the `id` in `fixes.json`, and why it may help.
@@ -95,13 +96,13 @@ pub(crate) const EFFECT_BEFORE_CAUSE: &str =
 #[non_exhaustive]
 #[doc(hidden)]
 pub struct GlossaryEntry {
-    /// Its address in the glossary.
+    /// The anchor in the glossary.
     pub id: &'static str,
-    /// Its name there.
+    /// The headword.
     pub name: &'static str,
-    /// Other words that lead to it: forms of its name, and related terms. They need not mean the same, so nothing prints them.
+    /// Other words that link to the entry: forms of its name, and related terms. They need not be synonyms, so nothing prints them.
     pub also: &'static [&'static str],
-    /// Its definition, in a few sentences.
+    /// The definition, in a few sentences.
     pub means: &'static str,
 }
 
@@ -130,29 +131,30 @@ pub enum SearchRequest {
     ReadBoth,
 }
 
-/// Classes of systems. Each is a part of the one before it.
+/// Classes of systems. Each is a subset of the one before it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum SystemClass {
     Any,
     /// A key never returns siblings or merged values.
     OneValue,
-    /// In addition, it has no leaders that each take writes.
+    /// As `OneValue`, and there are no multiple leaders that each take writes.
     Registers,
     SingleLeader,
 }
 
-/// A sentence or two if the scenario watches promises that a survey can't judge.
+/// Returns a note of one or two sentences if the scenario watches promises that a survey can't judge.
 #[doc(hidden)]
 pub fn single_runs_only(scenario: &Scenario) -> Option<String> {
     let titles = |has_search: bool| {
-        let extra = scenario.promises().filter(|it| !it.is_standard());
-        let extra = extra.filter(|it| it.search().is_some() == has_search);
-        let titles = Vec::from_iter(extra.map(|it| tr!("“{title}”", title = tr(it.title()))));
+        let extra = scenario.promises().filter(|promise| !promise.is_standard());
+        let extra = extra.filter(|promise| promise.search().is_some() == has_search);
+        let titles =
+            Vec::from_iter(extra.map(|promise| tr!("“{title}”", title = tr(promise.title()))));
         let comma = |most: &str, next: &str| tr!(context: "list", "{most}, {next}");
         (!titles.is_empty()).then(|| joined(&titles, &comma))
     };
     let single = titles(false)
         .map(|titles| tr!("Only a single run judges {titles}. Surveys and searches do not."));
     let searched = titles(true).map(|titles| tr!("Surveys do not judge {titles}."));
-    (single.into_iter().chain(searched)).reduce(|one, other| sentences(&[one, other]))
+    (single.into_iter().chain(searched)).reduce(|first, second| sentences(&[first, second]))
 }

@@ -1,4 +1,5 @@
-//! The hand-overs of a scenario, for whoever follows its records.
+//! A lookup table of a scenario's hand-overs. In a hand-over, an operation waits for one of another client to succeed, and
+//! so comes causally after it.
 
 use crate::primitives::ids::OpId;
 use crate::primitives::ordered::Ordered;
@@ -8,28 +9,30 @@ use crate::trace::Outcome;
 /// Which operations hand over to which.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Handovers {
-    giver_of: Ordered<OpId, OpId>,
-    givers: Ordered<OpId, ()>,
+    /// For each waiting operation, the one that it waits for.
+    predecessors: Ordered<OpId, OpId>,
+    /// The set of operations that another one waits for.
+    awaited: Ordered<OpId, ()>,
 }
 
 impl Handovers {
     pub fn of(scenario: &Scenario) -> Self {
-        let mut all = Handovers::default();
+        let mut handovers = Handovers::default();
         for handover in scenario.handovers() {
-            all.giver_of.insert(handover.to, handover.from);
-            all.givers.insert(handover.from, ());
+            handovers.predecessors.insert(handover.to, handover.from);
+            handovers.awaited.insert(handover.from, ());
         }
-        all
+        handovers
     }
 
-    /// The operation that this one has waited for.
+    /// The operation that `op` waits for.
     pub fn giver_of(&self, op: OpId) -> Option<OpId> {
-        self.giver_of.get(op).copied()
+        self.predecessors.get(op).copied()
     }
 
-    /// Whether a hand-over leaves when an operation ends like this.
+    /// Whether `op` triggers a hand-over when it ends with this outcome.
     pub fn leaves(&self, op: OpId, outcome: Outcome) -> bool {
-        self.givers.get(op).is_some()
+        self.awaited.get(op).is_some()
             && matches!(outcome, Outcome::Written { .. } | Outcome::Answered)
     }
 }

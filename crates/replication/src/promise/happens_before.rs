@@ -1,4 +1,4 @@
-//! Records what happened before what: by session order, reads-from and hand-overs, never by real time.
+//! Tracks the happens-before relation between writes: by session order, reads-from and hand-overs, never by real time.
 //!
 //! A session knows of a write when the write was acknowledged to it, or when it saw the write. Then it also
 //! knows everything that the writer knew when it made the write. Everything that a session knows when it
@@ -16,7 +16,7 @@
 //! write that names it counts as seen.
 //!
 //! A log, a clock or a revision count may order a write before one that happened before it. Then the
-//! session's known write is the one that the store orders last, with a note that another write came after it.
+//! session's known write is the one that the store orders last, and the other one is noted as its *successor*.
 
 use std::mem;
 use std::num::NonZeroU32;
@@ -24,325 +24,351 @@ use std::num::NonZeroU32;
 use crate::primitives::ids::{KeyId, OpId, Version, WriteId, covers};
 use crate::primitives::in_place::clone_in_place;
 use crate::primitives::ordered::Ordered;
-use crate::promise::Case;
-use crate::promise::explain::cause::Missing;
+use crate::promise::Context;
+use crate::promise::explain::missing::MissingWrite;
 use crate::promise::handovers::Handovers;
 use crate::promise::read_value;
-use crate::promise::sessions::{Again, Open};
+use crate::promise::sessions::{OpenOp, Retry};
 use crate::scenario::Scenario;
 use crate::trace::{Action, Kind, Outcome, Record, Seq};
 
-/// What each session knows of, and what happened before each write.
+/// The causal past of each session and of each write, much like vector clocks with an entry for each key.
 #[derive(Debug)]
-pub(crate) struct Past {
+pub(crate) struct CausalPast {
     keys: usize,
     /// By client and key: the newest write that the session knows of, with its siblings.
-    known: Vec<Option<Known>>,
+    known: Vec<Option<KnownWrite>>,
     /// By client and key: the last write that the session learnt of.
-    learnt: Vec<Option<WriteId>>,
-    /// By client: what the session learns during its current operation.
-    news: Vec<Vec<News>>,
+    last_learnt: Vec<Option<WriteId>>,
+    /// By client: what the session learns during its current operation, which is not in `known` yet.
+    pending: Vec<Vec<Pending>>,
     /// By write, from #1, and key: what the session knew when it made the write.
-    before: Vec<Option<Known>>,
-    /// Siblings of known writes. Entries never change, so they can be shared.
-    beside: Vec<Known>,
-    /// Writes that came after a known one, but are ordered before it. Entries never change.
-    after: Vec<After>,
+    dependencies: Vec<Option<KnownWrite>>,
+    /// An arena for the linked lists of siblings. Entries never change, so lists can share them.
+    siblings: Vec<KnownWrite>,
+    /// An arena for the successors of known writes. Entries never change.
+    successors: Vec<Successor>,
     /// By write, from #1.
     writes: Vec<Write>,
     handovers: Handovers,
     /// For each operation that has handed over: its end, and by key what its session knew then.
-    handed: Ordered<OpId, (Seq, Vec<Option<Known>>)>,
+    handed_over: Ordered<OpId, (Seq, Vec<Option<KnownWrite>>)>,
 }
 
-clone_in_place!(Past: keys, known, learnt, news, before, beside, after, writes, handovers, handed);
+clone_in_place!(CausalPast: keys, known, last_learnt, pending, dependencies, siblings, successors, writes, handovers, handed_over);
 
 /// A write that a session knows of.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Known {
-    /// The write.
+pub(crate) struct KnownWrite {
     pub write: WriteId,
     /// The record from which the session knows it: the end of its own write, a read that showed this write
     /// or a later one, or the beginning of an operation that had waited for a hand-over.
-    pub by: Seq,
-    /// A sibling: its number in `Past::beside`, from 1.
-    beside: Option<NonZeroU32>,
-    /// A write that came after this one, but is ordered before it: its number in `Past::after`, from 1.
-    after: Option<NonZeroU32>,
+    pub learnt_at: Seq,
+    /// The next sibling: its number in `CausalPast::siblings`, from 1.
+    sibling: Option<NonZeroU32>,
+    /// The successor: its number in `CausalPast::successors`, from 1.
+    successor: Option<NonZeroU32>,
 }
 
-/// A write that came after another one, although the protocol orders it before that one.
+/// A write that happened after another one, although the protocol orders it before that one.
 #[derive(Clone, Copy, Debug)]
-struct After {
+struct Successor {
     write: WriteId,
-    /// The record from which the session knows it.
-    by: Seq,
+    learnt_at: Seq,
 }
 
-/// A write that a session has just learnt of.
+/// A write that a session has learnt of in its current operation.
 #[derive(Clone, Copy, Debug)]
-struct News {
+struct Pending {
     key: KeyId,
     write: WriteId,
-    by: Seq,
+    learnt_at: Seq,
 }
 
-/// A write.
 #[derive(Clone, Copy, Debug, Default)]
 struct Write {
     invoked: Option<Seq>,
     /// `None` until a client learns it.
     version: Option<Version>,
-    /// If a repeated request was acknowledged for this write: the end and the invocation of the repeated
-    /// request.
-    again: Option<(Seq, Seq, Again)>,
+    /// The first retry of this write that was acknowledged.
+    acked_retry: Option<AckedRetry>,
 }
 
-/// A step by which a session learns of a write.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Step {
-    /// The record in which it learns of the write.
-    pub by: Seq,
-    /// The write that it sees or that is acknowledged.
-    pub write: WriteId,
-    /// The invocation of that write, if it is part of the explanation. For a repeated request, the invocation
-    /// of the repetition.
-    pub invoked: Option<Seq>,
-    /// Set if the request was a repetition.
-    pub again: Option<Again>,
-    /// If it learns of the write by a hand-over: the end of the operation after which that left.
-    pub handed: Option<Seq>,
+struct AckedRetry {
+    invoked: Seq,
+    ended: Seq,
+    retry: Retry,
 }
 
-impl Step {
-    /// A session sees a write.
-    pub fn sees(by: Seq, write: WriteId, invoked: Option<Seq>) -> Self {
-        Step {
-            by,
+/// A link in a causal chain: a session learns of a write.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct CausalStep {
+    pub learnt_at: Seq,
+    /// The write that the session sees, or that is acknowledged to it.
+    pub write: WriteId,
+    /// The invocation of the write or of its retry, if that is part of the explanation.
+    pub invoked: Option<Seq>,
+    /// Set if the request was a retry.
+    pub retry: Option<Retry>,
+    /// If the session learns by a hand-over: the end of the operation that handed over.
+    pub handed_over: Option<Seq>,
+}
+
+impl CausalStep {
+    /// A step with neither a retry nor a hand-over.
+    pub fn sees(learnt_at: Seq, write: WriteId, invoked: Option<Seq>) -> Self {
+        CausalStep {
+            learnt_at,
             write,
             invoked,
-            again: None,
-            handed: None,
+            retry: None,
+            handed_over: None,
         }
     }
 
     /// The records of this step.
     pub fn evidence(&self) -> impl Iterator<Item = Seq> + use<> {
-        let again = self.again.map(|again| again.seq);
-        [Some(self.by), self.invoked, again, self.handed]
+        let retry = self.retry.map(|retry| retry.recognised);
+        [Some(self.learnt_at), self.invoked, retry, self.handed_over]
             .into_iter()
             .flatten()
     }
 }
 
-impl Past {
-    /// A past in which nothing has happened yet.
+impl CausalPast {
     pub fn new(scenario: &Scenario) -> Self {
         let (clients, keys) = (scenario.clients.len(), usize::from(scenario.structure.keys));
-        Past {
+        CausalPast {
             keys,
             known: vec![None; clients * keys],
-            learnt: vec![None; clients * keys],
-            news: vec![Vec::new(); clients],
-            before: Vec::new(),
-            beside: Vec::new(),
-            after: Vec::new(),
+            last_learnt: vec![None; clients * keys],
+            pending: vec![Vec::new(); clients],
+            dependencies: Vec::new(),
+            siblings: Vec::new(),
+            successors: Vec::new(),
             writes: Vec::new(),
             handovers: Handovers::of(scenario),
-            handed: Ordered::default(),
+            handed_over: Ordered::default(),
         }
     }
 
-    /// The number of keys.
     pub fn keys(&self) -> usize {
         self.keys
     }
 
-    /// A session begins an operation. It now knows what it learnt in earlier ones, and what was handed over.
+    /// Begins an operation. From here on, the session knows what it learnt in earlier ones, and what was handed over.
     pub fn begin(&mut self, op: OpId, invoked: Seq) {
         let client = usize::from(op.client.0);
-        self.take_news(client);
-        for key in 0..self.handed_to(op).map_or(0, |_| self.keys) {
+        self.apply_pending(client);
+        if self.handed_to(op).is_none() {
+            return;
+        }
+        for key in 0..self.keys {
             let known = self.handed_to(op).and_then(|(_, known)| known[key]);
             self.inherit(client, key, known, invoked);
         }
     }
 
-    /// An operation ends, and [`Past::told_done`] has been called. Its session may hand over now.
+    /// Saves what the session knows if the operation hands over. Call [`CausalPast::on_acknowledged`] first.
     pub fn end(&mut self, op: OpId, outcome: Outcome, ended: Seq) {
         if self.handovers.leaves(op, outcome) {
             let client = usize::from(op.client.0);
-            self.take_news(client);
+            self.apply_pending(client);
             let known = self.known[client * self.keys..][..self.keys].to_vec();
-            self.handed.insert(op, (ended, known));
+            self.handed_over.insert(op, (ended, known));
         }
     }
 
-    fn handed_to(&self, op: OpId) -> Option<&(Seq, Vec<Option<Known>>)> {
-        self.handed.get(self.handovers.giver_of(op)?)
+    fn handed_to(&self, op: OpId) -> Option<&(Seq, Vec<Option<KnownWrite>>)> {
+        self.handed_over.get(self.handovers.giver_of(op)?)
     }
 
     /// If a session learnt of a write by a hand-over: that step, and how the other session knew of the write.
-    fn handover(&self, by: Seq, of: Missing, case: &Case<'_>) -> Option<(Step, Known)> {
-        let Kind::Invoked { op, .. } = case.record(by)?.kind else {
+    fn handover_step(
+        &self,
+        learnt_at: Seq,
+        missing: MissingWrite,
+        ctx: &Context<'_>,
+    ) -> Option<(CausalStep, KnownWrite)> {
+        let Kind::Invoked { op, .. } = ctx.kind(learnt_at)? else {
             return None;
         };
         let (ended, known) = self.handed_to(op)?;
-        let step = Step {
-            handed: Some(*ended),
-            ..Step::sees(by, of.write, None)
+        let step = CausalStep {
+            handed_over: Some(*ended),
+            ..CausalStep::sees(learnt_at, missing.write, None)
         };
-        Some((step, self.among(known[usize::from(of.key.0)], of.write)?))
+        Some((
+            step,
+            self.find_sibling(known[usize::from(missing.key.0)], missing.write)?,
+        ))
     }
 
-    /// A session comes to know what another one knew of a key.
-    fn inherit(&mut self, client: usize, key: usize, mut next: Option<Known>, by: Seq) {
+    /// Merges what another session knew of a key into what this session knows.
+    fn inherit(&mut self, client: usize, key: usize, mut next: Option<KnownWrite>, learnt_at: Seq) {
         while let Some(known) = next {
-            self.raise(client, key, known.write, by);
-            if let Some(After { write, .. }) = self.after(known) {
-                self.put_after(client, key, known.write, After { write, by });
+            self.merge_write(client, key, known.write, learnt_at);
+            if let Some(Successor { write, .. }) = self.successor_of(known) {
+                self.set_successor(client, key, known.write, Successor { write, learnt_at });
             }
-            next = self.beside(known);
+            next = self.next_sibling(known);
         }
     }
 
-    fn take_news(&mut self, client: usize) {
-        if self.news[client].is_empty() {
+    fn apply_pending(&mut self, client: usize) {
+        if self.pending[client].is_empty() {
             return;
         }
-        let mut news = mem::take(&mut self.news[client]);
-        for News { key, write, by } in news.drain(..) {
-            for other in 0..self.keys {
-                let before = self.before[place(write) * self.keys + other];
-                self.inherit(client, other, before, by);
+        let mut pending = mem::take(&mut self.pending[client]);
+        for Pending {
+            key,
+            write,
+            learnt_at,
+        } in pending.drain(..)
+        {
+            for other_key in 0..self.keys {
+                let dependency = self.dependencies[write_index(write) * self.keys + other_key];
+                self.inherit(client, other_key, dependency, learnt_at);
             }
-            self.raise(client, usize::from(key.0), write, by);
+            self.merge_write(client, usize::from(key.0), write, learnt_at);
         }
-        self.news[client] = news;
+        self.pending[client] = pending;
     }
 
-    /// A session that has begun an operation makes a write. Everything that it knows now happened before the
-    /// write.
-    pub fn made(&mut self, client: usize, write: WriteId, invoked: Seq) {
-        self.write(write).invoked = Some(invoked);
-        let (known, before) = (client * self.keys, place(write) * self.keys);
-        self.before[before..before + self.keys]
-            .copy_from_slice(&self.known[known..known + self.keys]);
+    /// Adds a write, after [`CausalPast::begin`]. Everything that its session knows now happened before the write.
+    pub fn add_write(&mut self, client: usize, write: WriteId, invoked: Seq) {
+        self.write_mut(write).invoked = Some(invoked);
+        let (known_start, dependencies_start) =
+            (client * self.keys, write_index(write) * self.keys);
+        self.dependencies[dependencies_start..dependencies_start + self.keys]
+            .copy_from_slice(&self.known[known_start..known_start + self.keys]);
     }
 
-    /// A session learns of a write, and of everything that happened before it.
-    pub fn learn(&mut self, client: usize, key: KeyId, write: WriteId, version: Version, by: Seq) {
-        let last = &mut self.learnt[client * self.keys + usize::from(key.0)];
+    /// Notes that a session learns of a write, and of everything that happened before it.
+    pub fn learn(
+        &mut self,
+        client: usize,
+        key: KeyId,
+        write: WriteId,
+        version: Version,
+        learnt_at: Seq,
+    ) {
+        let last = &mut self.last_learnt[client * self.keys + usize::from(key.0)];
         if *last == Some(write) {
             return; // The session already learnt what happened before this write.
         }
         *last = Some(write);
-        let known = &mut self.write(write).version;
+        let known = &mut self.write_mut(write).version;
         *known = Some(read_value::of_write(version, *known));
-        self.news[client].push(News { key, write, by });
+        self.pending[client].push(Pending {
+            key,
+            write,
+            learnt_at,
+        });
     }
 
-    /// A session's write is acknowledged.
-    pub fn told_done(&mut self, client: usize, open: Open, version: Version, by: Seq) {
+    /// Notes that a session's write is acknowledged.
+    pub fn on_acknowledged(
+        &mut self,
+        client: usize,
+        open: OpenOp,
+        version: Version,
+        learnt_at: Seq,
+    ) {
         let Action::Write { write, key, .. } = open.action else {
             return;
         };
-        let mut done = write;
-        if let Some(again) = open.again {
-            done = again.earlier;
-            self.write(done)
-                .again
-                .get_or_insert((by, open.invoked, again));
+        let mut acked = write;
+        if let Some(retry) = open.retry {
+            acked = retry.original;
+            self.write_mut(acked).acked_retry.get_or_insert(AckedRetry {
+                invoked: open.invoked,
+                ended: learnt_at,
+                retry,
+            });
         }
-        self.learn(client, key, done, version, by);
+        self.learn(client, key, acked, version, learnt_at);
     }
 
-    /// Of what the session knew and this write, keeps the newest, and its siblings.
-    fn raise(&mut self, client: usize, key: usize, write: WriteId, by: Seq) {
-        let at = client * self.keys + key;
-        let (mut next, mut beside) = (self.known[at], None);
+    /// Merges a write into what the session knows of a key. Only the newest write and its siblings stay.
+    fn merge_write(&mut self, client: usize, key: usize, write: WriteId, learnt_at: Seq) {
+        let index = client * self.keys + key;
+        let (mut next, mut sibling) = (self.known[index], None);
         while let Some(known) = next {
             // Most often the session already knows this write.
             if known.write == write {
                 return;
             }
-            let heard = self.version(write);
-            if covers(self.version(known.write), heard) {
+            let version = self.version(write);
+            if covers(self.version(known.write), version) {
                 // Version vectors contain what came before what, and for a merged value they do not name
                 // every write.
-                if !matches!(heard, Some(Version::Dotted { .. })) {
-                    let key = KeyId(key as u8);
-                    let had_seen = self.before(write, key).map(|before| before.write);
-                    if had_seen == Some(known.write) {
-                        self.put_after(
-                            client,
-                            usize::from(key.0),
-                            known.write,
-                            After { write, by },
-                        );
-                    }
+                if !matches!(version, Some(Version::Dotted { .. }))
+                    && let Some(dependency) = self.dependency(write, KeyId(key as u8))
+                    && dependency.write == known.write
+                {
+                    self.set_successor(client, key, known.write, Successor { write, learnt_at });
                 }
                 return;
             }
-            next = self.beside(known);
-            if !covers(heard, self.version(known.write)) {
-                self.beside.push(Known { beside, ..known });
-                beside = NonZeroU32::new(self.beside.len() as u32);
+            next = self.next_sibling(known);
+            if !covers(version, self.version(known.write)) {
+                self.siblings.push(KnownWrite { sibling, ..known });
+                sibling = NonZeroU32::new(self.siblings.len() as u32);
             }
         }
-        self.known[at] = Some(Known {
+        self.known[index] = Some(KnownWrite {
             write,
-            by,
-            beside,
-            after: None,
+            learnt_at,
+            sibling,
+            successor: None,
         });
     }
 
-    /// Notes that something came after a known write, if that is still the newest one that the session knows.
-    /// The first such note stays.
-    fn put_after(&mut self, client: usize, key: usize, newest: WriteId, after: After) {
+    /// Sets the successor of `newest`, if that is still the newest write that the session knows. The first successor stays.
+    fn set_successor(&mut self, client: usize, key: usize, newest: WriteId, successor: Successor) {
         if let Some(known) = &mut self.known[client * self.keys + key]
             && known.write == newest
-            && known.after.is_none()
+            && known.successor.is_none()
         {
-            self.after.push(after);
-            known.after = NonZeroU32::new(self.after.len() as u32);
+            self.successors.push(successor);
+            known.successor = NonZeroU32::new(self.successors.len() as u32);
         }
     }
 
-    fn after(&self, known: Known) -> Option<After> {
-        Some(self.after[known.after?.get() as usize - 1])
+    fn successor_of(&self, known: KnownWrite) -> Option<Successor> {
+        Some(self.successors[known.successor?.get() as usize - 1])
     }
 
     /// The newest writes to a key that a session knew of when it began its current operation.
-    pub fn known(&self, client: usize, key: KeyId) -> Option<Known> {
+    pub fn known(&self, client: usize, key: KeyId) -> Option<KnownWrite> {
         self.known[client * self.keys + usize::from(key.0)]
     }
 
     /// The newest writes to a key that happened before a write.
-    pub fn before(&self, write: WriteId, key: KeyId) -> Option<Known> {
+    pub fn dependency(&self, write: WriteId, key: KeyId) -> Option<KnownWrite> {
         *self
-            .before
-            .get(place(write) * self.keys + usize::from(key.0))?
+            .dependencies
+            .get(write_index(write) * self.keys + usize::from(key.0))?
     }
 
-    /// Whether a write to its key came after this one, but is ordered before it.
-    pub fn is_overtaken(&self, known: Known) -> bool {
-        known.after.is_some()
+    /// Whether a write to the same key happened after this one, but is ordered before it.
+    pub fn has_successor(&self, known: KnownWrite) -> bool {
+        known.successor.is_some()
     }
 
-    /// The next sibling of a known write.
-    pub fn beside(&self, known: Known) -> Option<Known> {
-        Some(self.beside[known.beside?.get() as usize - 1])
+    pub fn next_sibling(&self, known: KnownWrite) -> Option<KnownWrite> {
+        Some(self.siblings[known.sibling?.get() as usize - 1])
     }
 
-    /// The first of these writes that is not covered.
-    pub fn lacked(
+    /// The first write among `known` and its siblings whose version is not covered.
+    pub fn first_uncovered(
         &self,
-        known: Option<Known>,
+        known: Option<KnownWrite>,
         key: KeyId,
         mut is_covered: impl FnMut(Version) -> bool,
-    ) -> Option<(Known, Missing)> {
+    ) -> Option<(KnownWrite, MissingWrite)> {
         let mut next = known;
         while let Some(known) = next {
             if let Some(version) = self.version(known.write)
@@ -351,24 +377,24 @@ impl Past {
                 let write = known.write;
                 return Some((
                     known,
-                    Missing {
+                    MissingWrite {
                         write,
                         key,
                         version,
                     },
                 ));
             }
-            next = self.beside(known);
+            next = self.next_sibling(known);
         }
         None
     }
 
-    /// A write among a known one and its siblings.
-    fn among(&self, mut next: Option<Known>, write: WriteId) -> Option<Known> {
+    /// Finds `write` among a known write and its siblings.
+    fn find_sibling(&self, mut next: Option<KnownWrite>, write: WriteId) -> Option<KnownWrite> {
         while let Some(known) = next
             && known.write != write
         {
-            next = self.beside(known);
+            next = self.next_sibling(known);
         }
         next
     }
@@ -377,47 +403,47 @@ impl Past {
     /// saw another session's write, and that session knew of the missing one, that session's steps follow,
     /// and so on.
     ///
-    /// The explanation need not lead to the newest missing write. `is_lacked` tells whether other versions of
+    /// The explanation need not lead to the newest missing write. `is_missed` tells whether other versions of
     /// the key are missing too, and the search stops at the first of those.
-    pub fn way(
+    pub fn chain_to(
         &self,
-        mut known: Known,
-        missing: Missing,
-        case: &Case<'_>,
-        is_lacked: impl Fn(Version) -> bool,
-    ) -> (Missing, Vec<Step>) {
+        mut known: KnownWrite,
+        missing: MissingWrite,
+        ctx: &Context<'_>,
+        is_missed: impl Fn(Version) -> bool,
+    ) -> (MissingWrite, Vec<CausalStep>) {
         let mut chain = Vec::new();
         // Each step goes back in the trace, so this loop ends.
         loop {
-            let by = known.by;
-            if let Some((step, of_giver)) = self.handover(by, missing, case) {
+            let learnt_at = known.learnt_at;
+            if let Some((step, known_to_giver)) = self.handover_step(learnt_at, missing, ctx) {
                 chain.push(step);
-                known = of_giver;
+                known = known_to_giver;
                 continue;
             }
             let Some(Record {
                 kind: Kind::Saw { key, held, .. },
                 ..
-            }) = case.record(by)
+            }) = ctx.record(learnt_at)
             else {
-                chain.push(self.own(known.write, known.by));
+                chain.push(self.own_write_step(known.write, known.learnt_at));
                 return (missing, chain);
             };
             let (Some(write), Some(version)) = (held.write, held.version) else {
                 return (missing, chain);
             };
-            if *key == missing.key && is_lacked(version) {
-                chain.push(Step::sees(by, write, None));
-                let found = Missing {
+            if *key == missing.key && is_missed(version) {
+                chain.push(CausalStep::sees(learnt_at, write, None));
+                let first_missed = MissingWrite {
                     write,
                     key: *key,
                     version,
                 };
-                return (found, chain);
+                return (first_missed, chain);
             }
-            chain.push(Step::sees(by, write, self.invoked(write)));
-            match self.among(self.before(write, missing.key), missing.write) {
-                Some(before) => known = before,
+            chain.push(CausalStep::sees(learnt_at, write, self.invoked(write)));
+            match self.find_sibling(self.dependency(write, missing.key), missing.write) {
+                Some(dependency) => known = dependency,
                 None => return (missing, chain),
             }
         }
@@ -426,95 +452,101 @@ impl Past {
     /// How a session learnt that something came after the newest write that it knows, from the last step to
     /// the first. The steps end with the writer of that later write, and how the writer knew of the newest
     /// one.
-    pub fn way_after(
+    pub fn chain_to_successor(
         &self,
-        newest: Known,
+        newest: KnownWrite,
         key: KeyId,
-        case: &Case<'_>,
-    ) -> Option<(Missing, Vec<Step>)> {
+        ctx: &Context<'_>,
+    ) -> Option<(MissingWrite, Vec<CausalStep>)> {
         let missing = |write| {
             let version = self.version(write)?;
-            Some(Missing {
+            Some(MissingWrite {
                 write,
                 key,
                 version,
             })
         };
-        let of_newest = |write| {
-            let before = self.before(write, key);
-            before.filter(|before| before.write == newest.write)
+        let dependency_on_newest = |write| {
+            let dependency = self.dependency(write, key);
+            dependency.filter(|dependency| dependency.write == newest.write)
         };
         let mut chain = Vec::new();
-        let mut after = self.after(newest)?;
+        let mut successor = self.successor_of(newest)?;
         // Each step goes back in the trace, so this loop ends.
         let write = loop {
-            if let Some((step, of_giver)) = self.handover(after.by, missing(newest.write)?, case) {
-                chain.push(Step {
-                    write: after.write,
+            if let Some((step, known_to_giver)) =
+                self.handover_step(successor.learnt_at, missing(newest.write)?, ctx)
+            {
+                chain.push(CausalStep {
+                    write: successor.write,
                     ..step
                 });
-                after = self.after(of_giver)?;
+                successor = self.successor_of(known_to_giver)?;
                 continue;
             }
-            let seen = match case.record(after.by)?.kind {
+            let seen = match ctx.kind(successor.learnt_at)? {
                 Kind::Saw { held, .. } => held.write?,
                 _ => {
-                    chain.push(self.own(after.write, after.by));
-                    break after.write;
+                    chain.push(self.own_write_step(successor.write, successor.learnt_at));
+                    break successor.write;
                 }
             };
-            chain.push(Step::sees(after.by, seen, self.invoked(seen)));
-            match of_newest(seen).and_then(|before| self.after(before)) {
-                Some(earlier) => after = earlier,
+            chain.push(CausalStep::sees(
+                successor.learnt_at,
+                seen,
+                self.invoked(seen),
+            ));
+            match dependency_on_newest(seen).and_then(|dependency| self.successor_of(dependency)) {
+                Some(earlier) => successor = earlier,
                 None => break seen,
             }
         };
         let earlier = missing(newest.write)?;
-        let (_, way) = self.way(of_newest(write)?, earlier, case, |version| {
+        let (_, steps) = self.chain_to(dependency_on_newest(write)?, earlier, ctx, |version| {
             version == earlier.version
         });
-        chain.extend(way);
+        chain.extend(steps);
         Some((missing(write)?, chain))
     }
 
     /// The step by which a session knows of its own write: the end of the write.
-    fn own(&self, write: WriteId, by: Seq) -> Step {
-        let again = self.writes.get(place(write)).and_then(|write| write.again);
-        match again.filter(|(end, ..)| *end == by) {
-            Some((_, invoked, again)) => Step {
-                by,
-                write,
-                invoked: Some(invoked),
-                again: Some(again),
-                handed: None,
+    fn own_write_step(&self, write: WriteId, learnt_at: Seq) -> CausalStep {
+        let acked_retry = self
+            .writes
+            .get(write_index(write))
+            .and_then(|write| write.acked_retry);
+        match acked_retry.filter(|acked| acked.ended == learnt_at) {
+            Some(acked) => CausalStep {
+                retry: Some(acked.retry),
+                ..CausalStep::sees(learnt_at, write, Some(acked.invoked))
             },
-            None => Step::sees(by, write, self.invoked(write)),
+            None => CausalStep::sees(learnt_at, write, self.invoked(write)),
         }
     }
 
     /// The version of a write, if a client has learnt it.
     fn version(&self, write: WriteId) -> Option<Version> {
-        self.writes.get(place(write))?.version
+        self.writes.get(write_index(write))?.version
     }
 
     /// The invocation of a write.
     pub fn invoked(&self, write: WriteId) -> Option<Seq> {
-        self.writes.get(place(write))?.invoked
+        self.writes.get(write_index(write))?.invoked
     }
 
-    /// The entry of a write. Makes room for it if needed.
-    fn write(&mut self, write: WriteId) -> &mut Write {
-        let count = place(write) + 1;
+    /// The entry of a write. Grows the tables if needed.
+    fn write_mut(&mut self, write: WriteId) -> &mut Write {
+        let count = write_index(write) + 1;
         if self.writes.len() < count {
             self.writes.resize(count, Write::default());
-            self.before.resize(count * self.keys, None);
+            self.dependencies.resize(count * self.keys, None);
         }
-        &mut self.writes[place(write)]
+        &mut self.writes[write_index(write)]
     }
 }
 
 /// A write's index in a table, from 0.
-fn place(write: WriteId) -> usize {
+fn write_index(write: WriteId) -> usize {
     // Writes are numbered from 1.
     write.0 as usize - 1
 }

@@ -1,7 +1,7 @@
-//! The promises, and the monitors that watch them.
+//! The promises (consistency guarantees), and the monitors that check them.
 //!
-//! A monitor reads only records. A violation names the few records that prove it. Beside each monitor stands
-//! the declaration of its promise: all its words and its fixes. The methods of [`Promise`] give them out.
+//! A monitor reads only the [`Record`]s of a run's trace. A violation names the few records that prove it. Each monitor's file
+//! also declares the promise's texts and fixes, which the methods of [`Promise`] return.
 //!
 //! Read your writes, monotonic reads and linearizability are checked per key, as in most checkers. The promises
 //! about the order of writes, such as consistent prefix and causal consistency, span keys.
@@ -24,6 +24,7 @@ pub(crate) mod handovers;
 mod happens_before;
 pub mod monitors;
 pub(crate) mod read_value;
+mod records;
 mod sessions;
 #[cfg(test)]
 mod tests;
@@ -31,14 +32,12 @@ mod watch;
 
 pub use counted::LostWrite;
 pub use declaration::{GlossaryEntry, SearchNeeds, SearchRequest, single_runs_only};
-pub(crate) use explain::diagnosis::Causes;
-pub use explain::evidence::{Case, Index};
+pub(crate) use explain::context::Context;
+pub(crate) use explain::root_causes::Causes;
 pub use monitors::linearizable::{Judgement, linearizable};
-pub(crate) use watch::RecordFilter;
+pub(crate) use records::{RecordFilter, belongs, together};
 pub use watch::{DETAILS_MAX, Watch};
-pub(crate) use watch::{belongs, together};
-
-/// How a promise stands.
+/// The status of a promise.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum State {
@@ -52,14 +51,14 @@ pub enum State {
     Broken,
 }
 
-/// How a promise stands at a moment.
+/// The status of a promise at one moment of a run, with its counts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Verdict {
-    /// How it stands.
+    /// The status.
     pub state: State,
-    /// How often it was tested.
+    /// How often the promise was tested.
     pub checked: u32,
-    /// How often it was broken.
+    /// How often the promise was broken.
     pub violations: u32,
 }
 
@@ -86,7 +85,7 @@ pub struct Violation {
     pub title: String,
     /// One or two plain sentences, written from the evidence.
     pub sentence: String,
-    /// The writes that it harms: the one that was lost, dropped or missed by its own writer, or both tries of one that was done
+    /// The harmed writes: the one that was lost, dropped or missed by its own writer, or both attempts of one that was done
     /// twice. Empty for the other promises.
     pub writes: Vec<WriteId>,
     pub(crate) causes: Causes,
@@ -113,7 +112,7 @@ impl Violation {
     }
 }
 
-/// Watches one promise.
+/// Checks one promise.
 ///
 /// A monitor finds violations and explains them, in two separate steps. To find one, it looks at every record
 /// and at nothing else. So if a new monitor gets only the evidence of a violation, it finds the same
@@ -123,21 +122,21 @@ pub(crate) trait Monitor {
     /// Everything that is needed to explain a violation.
     type Finding;
 
-    /// The records that this monitor needs. It gets no others.
-    const HEARS: RecordFilter;
+    /// The categories of records that this monitor receives.
+    const FILTER: RecordFilter;
 
-    /// Looks at what happened next, and adds the violations to `found`.
+    /// Processes the next records, and adds the violations to `findings`.
     ///
-    /// `what` is usually one record. It is several if they belong together: all siblings that a read
-    /// returned for a key, or the replacement of a disk and its new content.
-    fn observe(&mut self, what: &[Record], found: &mut Vec<Self::Finding>);
+    /// `records` is usually a single record. Several form a group: all siblings that a read returned for a key, or the
+    /// replacement of a disk and its new content.
+    fn observe(&mut self, records: &[Record], findings: &mut Vec<Self::Finding>);
 
     /// Called when all records of one moment have been observed. For violations that a monitor can find only
     /// then.
-    fn settle(&mut self, _found: &mut Vec<Self::Finding>) {}
+    fn settle(&mut self, _findings: &mut Vec<Self::Finding>) {}
 
     /// How often the promise was tested so far. One call of [`Monitor::observe`] tests it at most once.
-    fn checked(&self) -> u32;
+    fn times_tested(&self) -> u32;
 
     /// The [writes that a violation harms](Violation::writes).
     fn writes(_finding: &Self::Finding) -> Vec<WriteId>
@@ -147,12 +146,12 @@ pub(crate) trait Monitor {
         Vec::new()
     }
 
-    /// Whether nothing in its scenario can test the promise. Then a survey leaves the monitor out.
+    /// Whether nothing in the scenario can test the promise. A survey then leaves the monitor out.
     fn is_idle(&self) -> bool {
         false
     }
 
-    /// Whether one more crash could break it.
+    /// Whether one more crash could break the promise.
     fn at_risk(&self) -> bool {
         false
     }
@@ -167,6 +166,6 @@ pub(crate) trait Monitor {
         None
     }
 
-    /// Explains a finding. The trace in `case` ends where the finding was made.
-    fn explain(&self, finding: &Self::Finding, case: &Case<'_>) -> Violation;
+    /// Explains a finding. The trace in `ctx` ends where the finding was made.
+    fn explain(&self, finding: &Self::Finding, ctx: &Context<'_>) -> Violation;
 }

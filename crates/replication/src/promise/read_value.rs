@@ -1,40 +1,49 @@
-//! What a read returned for one key: a value, nothing, or siblings.
+//! Helpers for what a read returned for one key: a value, nothing, or siblings (concurrent values). The trace has one
+//! [`Kind::Saw`] record for each of them, whose [`Held`] names the value, its version and its write.
 
 pub(crate) use crate::facts::acknowledged::covers;
-use crate::primitives::ids::{Held, Vector, Version};
+use crate::primitives::ids::{Held, Vector, Version, WriteId};
 use crate::trace::{Kind, Record, Seq};
 
-/// The [`Kind::Saw`] records of one read and one key. They follow each other directly.
+/// The range of the [`Kind::Saw`] records of one read and one key, which are consecutive.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct Shown {
+pub(crate) struct SawRange {
     first: Seq,
     /// The record with which the client has all of them.
     pub last: Seq,
 }
 
-impl Shown {
-    /// What these records show. There must be at least one.
-    pub fn of(saws: &[Record]) -> Self {
-        Shown {
-            first: saws[0].seq,
-            last: saws[saws.len() - 1].seq,
+impl SawRange {
+    /// The range of these records. There must be at least one.
+    pub fn new(records: &[Record]) -> Self {
+        SawRange {
+            first: records[0].seq,
+            last: records[records.len() - 1].seq,
         }
     }
 
     /// Whether the read returned a single value, or nothing.
-    pub fn is_one(self) -> bool {
+    pub fn is_single(self) -> bool {
         self.first == self.last
     }
 
-    /// Its records.
+    /// The numbers of the records.
     pub fn seqs(self) -> impl Iterator<Item = Seq> {
         (self.first.0..=self.last.0).map(Seq)
     }
 }
 
 /// The values that these records show.
-pub(crate) fn held(saws: &[Record]) -> impl Iterator<Item = Held> {
-    saws.iter().filter_map(held_in)
+pub(crate) fn held(records: &[Record]) -> impl Iterator<Item = Held> {
+    records.iter().filter_map(held_in)
+}
+
+/// The writes that these records show, each with its version and the number of its record.
+pub(crate) fn writes(records: &[Record]) -> impl Iterator<Item = (WriteId, Version, Seq)> {
+    records.iter().filter_map(|record| {
+        let held = held_in(record)?;
+        Some((held.write?, held.version?, record.seq))
+    })
 }
 
 /// The value that a record shows.
@@ -45,9 +54,8 @@ pub(crate) fn held_in(record: &Record) -> Option<Held> {
     }
 }
 
-/// The version of a write that `shown` is named after, given what is known of it so far. If the value is
-/// merged, the other writes in it do not belong to that version, because this write alone may still exist as
-/// a sibling.
+/// The version of the write that names the value `shown`, given the version `known` for that write so far. The other
+/// writes in a merged value are left out, because this write alone may still exist as a sibling.
 pub(crate) fn of_write(shown: Version, known: Option<Version>) -> Version {
     match shown {
         Version::Dotted { dot, .. } if shown.is_merged() => {
@@ -58,15 +66,15 @@ pub(crate) fn of_write(shown: Version, known: Option<Version>) -> Version {
     }
 }
 
-/// Whether a client that sees `one` misses nothing that `other` showed. A merged value shows all writes in
-/// it, not only the last.
-pub(crate) fn includes(one: &Version, other: &Version) -> bool {
-    match (one, other) {
+/// Whether a client that sees `version` misses nothing that `other` showed. A merged value shows all writes in it, not
+/// only the last.
+pub(crate) fn includes(version: &Version, other: &Version) -> bool {
+    match (version, other) {
         (Version::Dotted { seen: mine, .. }, Version::Dotted { dot, seen: theirs })
             if theirs.covers(*dot) =>
         {
-            one == other || mine.covers_all(theirs)
+            version == other || mine.covers_all(theirs)
         }
-        _ => one.covers(other),
+        _ => version.covers(other),
     }
 }

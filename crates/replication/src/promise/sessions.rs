@@ -1,7 +1,7 @@
-//! Tracks what each session is doing.
+//! Tracks the operation that each client session has in progress.
 //!
 //! A session is a client, and sequential: it has at most one open operation. If an answer arrives after the
-//! session gave up, the session neither sees nor hears it.
+//! session gave up, the session ignores it.
 
 use text::tr;
 
@@ -12,73 +12,75 @@ use crate::trace::{Action, Seq};
 
 /// The open operation of each session.
 #[derive(Debug)]
-pub(crate) struct Sessions(Vec<Option<Open>>);
+pub(crate) struct Sessions(Vec<Option<OpenOp>>);
 
 clone_in_place!(Sessions: 0);
 
 /// An open operation.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Open {
-    /// The operation.
+pub(crate) struct OpenOp {
     pub op: OpId,
-    /// What it does.
     pub action: Action,
     /// The record of its invocation.
     pub invoked: Seq,
-    /// If a leader recognised this write as a repetition: the earlier request with the same idempotency key.
-    pub again: Option<Again>,
+    /// Set if a leader recognised this write as a retry, by its idempotency key.
+    pub retry: Option<Retry>,
 }
 
-/// A write that a leader found in its log already.
+/// A retried write, which a leader found in its log already.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Again {
-    /// The write in the log.
-    pub earlier: WriteId,
-    /// The record that says so.
-    pub seq: Seq,
+pub(crate) struct Retry {
+    /// The write that is in the log.
+    pub original: WriteId,
+    /// The record in which the leader recognised the retry.
+    pub recognised: Seq,
 }
 
-impl Again {
-    /// Words to follow the name of the write: ", which is #2 sent again,". Empty for a new write.
-    pub fn retry_clause(again: Option<Again>) -> String {
-        again.map_or_else(String::new, |again| {
-tr!(context: "follows the name of a write", ", which is {earlier_write} sent again,", earlier_write = words::chip(again.earlier))
-})
+impl Retry {
+    /// The text that follows the name of a retried write: ", which is #2 sent again,". Empty for a new write.
+    pub fn clause(retry: Option<Retry>) -> String {
+        let Some(retry) = retry else {
+            return String::new();
+        };
+        let earlier_write = words::write_label(retry.original);
+        tr!(context: "follows the name of a write", ", which is {earlier_write} sent again,")
     }
 }
 
 impl Sessions {
-    /// Sessions without operations.
     pub fn new(clients: usize) -> Self {
         Sessions(vec![None; clients])
     }
 
-    /// A session begins an operation.
+    /// Opens an operation at the record `invoked`.
     pub fn begin(&mut self, op: OpId, action: Action, invoked: Seq) {
-        self.0[usize::from(op.client.0)] = Some(Open {
+        self.0[usize::from(op.client.0)] = Some(OpenOp {
             op,
             action,
             invoked,
-            again: None,
+            retry: None,
         });
     }
 
-    /// The operation, if it is still open.
-    pub fn open(&self, op: OpId) -> Option<Open> {
+    /// Returns the operation if it is still open.
+    pub fn open(&self, op: OpId) -> Option<OpenOp> {
         self.0[usize::from(op.client.0)].filter(|open| open.op == op)
     }
 
-    /// A leader has found the write in its log already.
-    pub fn recognise(&mut self, op: OpId, earlier: WriteId, seq: Seq) {
+    /// Marks the operation as a retry of `original`, which a leader found in its log at the record `recognised`.
+    pub fn recognise(&mut self, op: OpId, original: WriteId, recognised: Seq) {
         if let Some(open) = &mut self.0[usize::from(op.client.0)]
             && open.op == op
         {
-            open.again = Some(Again { earlier, seq });
+            open.retry = Some(Retry {
+                original,
+                recognised,
+            });
         }
     }
 
     /// Ends the operation and returns it, if it was open.
-    pub fn end(&mut self, op: OpId) -> Option<Open> {
+    pub fn end(&mut self, op: OpId) -> Option<OpenOp> {
         let open = self.open(op)?;
         self.0[usize::from(op.client.0)] = None;
         Some(open)

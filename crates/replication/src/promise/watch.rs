@@ -1,7 +1,7 @@
-//! Watches all promises at once, and remembers how each one stood at any moment.
+//! Runs all monitors of a scenario over a trace, and keeps each promise's verdict for any moment of the run.
 //!
-//! For each promise, a history lists the records at which it was tested, was broken, or came into or out of
-//! danger. To know how it stood at a cursor, count the records before the cursor. All violations are counted,
+//! For each promise, a history lists the records at which it was tested, was broken, or started or stopped being at
+//! risk. The verdict at a cursor comes from counting the entries before the cursor. All violations are counted,
 //! but after the first [`DETAILS_MAX`] of a promise, only one in each second is explained and kept.
 
 use crate::primitives::in_place::clone_in_place;
@@ -9,103 +9,17 @@ use crate::primitives::promise::with_promises;
 use crate::promise::counted::{Count, Counted, LostWrite, Promises};
 use crate::promise::declaration::Declared;
 use crate::promise::explain::diagnosis::diagnose;
-use crate::promise::explain::evidence::{Case, Index};
-use crate::promise::{Monitor, Promise, State, Verdict, Violation, monitors};
+use crate::promise::explain::index::Index;
+use crate::promise::records::{RecordFilter, together};
+use crate::promise::{Context, Monitor, Promise, State, Verdict, Violation, monitors};
 use crate::scenario::Scenario;
-use crate::trace::{Kind, MessageKind, Record, Seq};
+use crate::trace::{Kind, Record, Seq};
 
 /// How many violations of one promise are explained and kept. After that, only the first of each second is. So
 /// people still see for how long the promise is broken.
 pub const DETAILS_MAX: u32 = 1_000;
 
-/// Groups of records, as a set of bits. Each monitor names the groups that it needs.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct RecordFilter(u8);
-
-impl RecordFilter {
-    /// Records that no monitor needs.
-    pub const NOTHING: RecordFilter = RecordFilter(0);
-    /// What clients do and see.
-    pub const CLIENTS: RecordFilter = RecordFilter(1);
-    /// What disks hold, and what happens to disks and their replicas.
-    pub(crate) const DISKS: RecordFilter = RecordFilter(2);
-    /// Acknowledgements of writes.
-    pub const DONE: RecordFilter = RecordFilter(4);
-    /// What replicas show to reads.
-    pub(crate) const SERVED: RecordFilter = RecordFilter(8);
-    /// Two writes meet whose writers did not know of each other.
-    pub const CONFLICTS: RecordFilter = RecordFilter(16);
-    /// The cluster comes to rest. Also everything that can keep replicas from becoming equal while it lasts.
-    pub(crate) const REST: RecordFilter = RecordFilter(32);
-    /// The messages that may bring writes to a disk or answer for them, and what becomes of messages.
-    pub(crate) const MESSAGES: RecordFilter = RecordFilter(64);
-
-    /// The groups of both sets.
-    pub const fn and(self, other: RecordFilter) -> RecordFilter {
-        RecordFilter(self.0 | other.0)
-    }
-
-    /// Whether the sets have a group in common.
-    const fn meets(self, other: RecordFilter) -> bool {
-        self.0 & other.0 != 0
-    }
-
-    /// The group of a record.
-    pub(super) fn of(kind: &Kind) -> RecordFilter {
-        use MessageKind as M;
-        match kind {
-            Kind::Invoked { .. }
-            | Kind::Saw { .. }
-            | Kind::Ended { .. }
-            | Kind::Recognised { .. } => RecordFilter::CLIENTS,
-            Kind::Appended { .. }
-            | Kind::Persisted { .. }
-            | Kind::Discarded { .. }
-            | Kind::Stored { .. }
-            | Kind::HintKept { .. }
-            | Kind::HintGone { .. }
-            | Kind::TombstoneGone { .. }
-            | Kind::Promoted { .. }
-            | Kind::Crashed { .. }
-            | Kind::Restored { .. }
-            | Kind::Restarted { .. } => RecordFilter::DISKS,
-            Kind::Acknowledged { .. } => RecordFilter::DONE,
-            Kind::Served { .. } => RecordFilter::SERVED,
-            Kind::Conflict { .. } => RecordFilter::CONFLICTS,
-            Kind::Rested { .. }
-            | Kind::Cut { .. }
-            | Kind::Healed { .. }
-            | Kind::Paused { .. }
-            | Kind::Resumed { .. }
-            | Kind::Stopped { .. }
-            | Kind::Evaluated { .. }
-            | Kind::Changed { .. } => RecordFilter::REST,
-            Kind::Sent {
-                message:
-                    M::Write
-                    | M::Read
-                    | M::Done
-                    | M::Answer
-                    | M::NotLeader
-                    | M::TooStale
-                    | M::PositionLost
-                    | M::Refused
-                    | M::Ask
-                    | M::Told
-                    | M::Heartbeat
-                    | M::Fetch
-                    | M::Fetched,
-                ..
-            } => RecordFilter::NOTHING,
-            Kind::Sent { .. } | Kind::Delivered | Kind::Undelivered | Kind::Dropped => {
-                RecordFilter::MESSAGES
-            }
-            _ => RecordFilter::NOTHING,
-        }
-    }
-}
-
-/// Makes structs with one field for each monitor, named after its promise.
+/// Defines two sets of monitors, with one field for each promise, so that all calls are dispatched statically.
 macro_rules! monitor_sets {
     ($($name:ident: $Monitor:ident,)*) => {
         /// The monitors of the promises that a scenario watches.
@@ -114,17 +28,17 @@ macro_rules! monitor_sets {
             $($name: Option<Watched<monitors::$name::$Monitor>>,)*
         }
 
-        /// The monitors of some promises. They only count violations.
+        /// The monitors of some promises, which only count tests and violations.
         #[derive(Debug)]
-        pub(super) struct Counting {
+        pub(super) struct CountingMonitors {
             $($name: Option<Counted<monitors::$name::$Monitor>>,)*
         }
 
-        clone_in_place!(Counting: $($name),*);
+        clone_in_place!(CountingMonitors: $($name),*);
 
-        impl Counting {
+        impl CountingMonitors {
             pub fn new(scenario: &Scenario, promises: Promises) -> Self {
-                Counting {
+                CountingMonitors {
                     $($name: promises
                         .contains(Promise::$Monitor)
                         .then(|| monitors::$name::$Monitor::new(scenario))
@@ -133,12 +47,12 @@ macro_rules! monitor_sets {
                 }
             }
 
-            pub fn observe(&mut self, what: &[Record], lost: &mut Vec<LostWrite>) {
-                let kind = RecordFilter::of(&what[0].kind);
-                $(if monitors::$name::$Monitor::HEARS.meets(kind)
+            pub fn observe(&mut self, records: &[Record], lost_writes: &mut Vec<LostWrite>) {
+                let category = RecordFilter::of(&records[0].kind);
+                $(if monitors::$name::$Monitor::FILTER.intersects(category)
                     && let Some(counted) = &mut self.$name
                 {
-                    counted.observe(what, lost);
+                    counted.observe(records, lost_writes);
                 })*
             }
 
@@ -165,17 +79,17 @@ macro_rules! monitor_sets {
                 }
             }
 
-            fn observe(&mut self, kind: RecordFilter, what: &[Record], case: &Case<'_>, kept: &mut Vec<Violation>) {
-                $(if monitors::$name::$Monitor::HEARS.meets(kind)
+            fn observe(&mut self, category: RecordFilter, records: &[Record], ctx: &Context<'_>, violations: &mut Vec<Violation>) {
+                $(if monitors::$name::$Monitor::FILTER.intersects(category)
                     && let Some(watched) = &mut self.$name
                 {
-                    watched.observe(what, case, kept);
+                    watched.observe(records, ctx, violations);
                 })*
             }
 
-            fn settle(&mut self, case: &Case<'_>, kept: &mut Vec<Violation>) {
+            fn settle(&mut self, ctx: &Context<'_>, violations: &mut Vec<Violation>) {
                 $(if let Some(watched) = &mut self.$name {
-                    watched.settle(case, kept);
+                    watched.settle(ctx, violations);
                 })*
             }
 
@@ -194,6 +108,7 @@ with_promises!(monitor_sets);
 /// A watch only goes forward. If the run takes another future, start a new watch.
 #[derive(Clone, Debug)]
 pub struct Watch {
+    /// How many records have been processed.
     observed: usize,
     index: Index,
     monitors: Monitors,
@@ -214,32 +129,33 @@ impl Watch {
         }
     }
 
-    /// Looks at the new records of `trace`. Since the last call, records may only have been added at its end.
+    /// Processes the new records of `trace`. Since the last call, records may only have been added at its end.
     /// The trace must contain all records of its last moment.
     pub fn observe(&mut self, trace: &[Record], scenario: &Scenario) {
         let mut is_unsettled = false;
         while let rest @ [_, ..] = &trace[self.observed.min(trace.len())..] {
-            let what = &rest[..together(rest)];
-            what.iter()
-                .for_each(|record| self.index.observe(record, trace));
-            self.observed += what.len();
-            let case = Case {
+            let records = &rest[..together(rest)];
+            for record in records {
+                self.index.observe(record, trace);
+            }
+            self.observed += records.len();
+            let ctx = Context {
                 trace: &trace[..self.observed],
                 index: &self.index,
                 scenario,
             };
-            let kind = RecordFilter::of(&what[0].kind);
-            if kind != RecordFilter::NOTHING
-                && (kind != RecordFilter::MESSAGES || self.needs_messages)
+            let category = RecordFilter::of(&records[0].kind);
+            if category != RecordFilter::NOTHING
+                && (category != RecordFilter::MESSAGES || self.needs_messages)
             {
                 self.monitors
-                    .observe(kind, what, &case, &mut self.violations);
+                    .observe(category, records, &ctx, &mut self.violations);
                 is_unsettled = true;
             }
             let next = trace.get(self.observed);
-            if is_unsettled && next.is_none_or(|next| next.at != what[0].at) {
+            if is_unsettled && next.is_none_or(|next| next.at != records[0].at) {
                 is_unsettled = false;
-                self.monitors.settle(&case, &mut self.violations);
+                self.monitors.settle(&ctx, &mut self.violations);
             }
         }
     }
@@ -249,53 +165,18 @@ impl Watch {
         &self.violations
     }
 
-    /// How a promise stood after the first `happened` records.
+    /// The verdict on a promise after the first `happened` records.
     pub fn verdict(&self, promise: Promise, happened: usize) -> Verdict {
         let history = self.monitors.history(promise);
         history.map_or(Verdict::UNKNOWN, |history| history.verdict(happened))
     }
 }
 
-/// How many records at the start belong together: all siblings that a read returned for a key, or the
-/// replacement of a disk and its new content.
-pub(crate) fn together(records: &[Record]) -> usize {
-    match records {
-        [] => 0,
-        [first, rest @ ..] => {
-            1 + rest
-                .iter()
-                .take_while(|other| belongs(first, other))
-                .count()
-        }
-    }
-}
-
-/// Whether a record belongs together with an earlier one, if all records between them do too.
-pub(crate) fn belongs(first: &Record, other: &Record) -> bool {
-    match (first.kind, other.kind) {
-        (
-            Kind::Saw { op, key, .. },
-            Kind::Saw {
-                op: of, key: same, ..
-            },
-        ) => (op, key) == (of, same),
-        (
-            Kind::Restored { node, .. },
-            Kind::Persisted { node: of, .. }
-            | Kind::Stored { node: of, .. }
-            | Kind::HintKept { node: of, .. }
-            | Kind::TombstoneGone { node: of, .. },
-        ) => node == of && first.at == other.at,
-        _ => false,
-    }
-}
-
-/// The record that completes what happened. For siblings, that is the last of them; for a replaced disk, the
-/// replacement itself.
-fn moment(what: &[Record]) -> Seq {
-    match what[0].kind {
-        Kind::Restored { .. } => what[0].seq,
-        _ => what[what.len() - 1].seq,
+/// The record that completes a group: the last of the siblings, or the replacement of a disk.
+fn completing_record(records: &[Record]) -> Seq {
+    match records[0].kind {
+        Kind::Restored { .. } => records[0].seq,
+        _ => records[records.len() - 1].seq,
     }
 }
 
@@ -304,7 +185,7 @@ fn moment(what: &[Record]) -> Seq {
 struct Watched<M: Declared> {
     monitor: M,
     /// New findings. Empty between two calls.
-    found: Vec<M::Finding>,
+    findings: Vec<M::Finding>,
     history: History,
 }
 
@@ -312,52 +193,54 @@ impl<M: Declared> Watched<M> {
     fn new(monitor: M) -> Self {
         Watched {
             monitor,
-            found: Vec::new(),
+            findings: Vec::new(),
             history: History::default(),
         }
     }
 
-    fn observe(&mut self, what: &[Record], case: &Case<'_>, kept: &mut Vec<Violation>) {
-        self.monitor.observe(what, &mut self.found);
-        let seq = moment(what);
+    fn observe(&mut self, records: &[Record], ctx: &Context<'_>, violations: &mut Vec<Violation>) {
+        self.monitor.observe(records, &mut self.findings);
+        let seq = completing_record(records);
         self.history
-            .keep(seq, self.monitor.checked(), self.monitor.at_risk());
+            .update(seq, self.monitor.times_tested(), self.monitor.at_risk());
         if self.monitor.has_given_up() {
             self.history.given_up.get_or_insert(seq);
         }
-        if !self.found.is_empty() {
-            self.keep_found(seq, case, kept);
+        if !self.findings.is_empty() {
+            self.record_findings(seq, ctx, violations);
         }
     }
 
-    fn settle(&mut self, case: &Case<'_>, kept: &mut Vec<Violation>) {
+    fn settle(&mut self, ctx: &Context<'_>, violations: &mut Vec<Violation>) {
         // Most monitors have nothing to settle. For them the length can't change, so this compiles to nothing.
-        let before = self.found.len();
-        self.monitor.settle(&mut self.found);
-        if self.found.len() != before
-            && let Some(last) = case.trace.last()
+        let len_before = self.findings.len();
+        self.monitor.settle(&mut self.findings);
+        if self.findings.len() != len_before
+            && let Some(last) = ctx.trace.last()
         {
-            self.keep_found(last.seq, case, kept);
+            self.record_findings(last.seq, ctx, violations);
         }
     }
 
     /// Records the new findings as violations at this record.
     #[cold]
-    fn keep_found(&mut self, seq: Seq, case: &Case<'_>, kept: &mut Vec<Violation>) {
-        for finding in self.found.drain(..) {
-            let second = |seq: &Seq| case.trace[seq.index()].at.0 / 1_000_000;
+    fn record_findings(&mut self, seq: Seq, ctx: &Context<'_>, violations: &mut Vec<Violation>) {
+        for finding in self.findings.drain(..) {
+            let second = |seq: &Seq| ctx.trace[seq.index()].at.0 / 1_000_000;
             let broken = &self.history.broken;
             if broken.len() < DETAILS_MAX as usize
                 || broken.last().map(second) != Some(second(&seq))
             {
                 let mut violation = Violation {
                     writes: M::writes(&finding),
-                    ..self.monitor.explain(&finding, case)
+                    ..self.monitor.explain(&finding, ctx)
                 };
-                diagnose(&mut violation, case);
-                // One that was found at the end of a moment may belong before others.
-                let before = kept.iter().rposition(|other| other.at <= violation.at);
-                kept.insert(before.map_or(0, |index| index + 1), violation);
+                diagnose(&mut violation, ctx);
+                // A violation that was found at the end of a moment may belong before others.
+                let before = violations
+                    .iter()
+                    .rposition(|other| other.at <= violation.at);
+                violations.insert(before.map_or(0, |index| index + 1), violation);
             }
             self.history.broken.push(seq);
         }
@@ -367,35 +250,39 @@ impl<M: Declared> Watched<M> {
 /// The records at which something changed for a promise.
 #[derive(Clone, Debug, Default)]
 struct History {
-    /// The promise was tested here.
+    /// Where the promise was tested.
     tested: Vec<Seq>,
-    /// The promise was broken here. A record that broke it several times is listed several times.
+    /// Where the promise was broken, once for each violation.
     broken: Vec<Seq>,
-    /// Here the promise came to be at risk, then was no longer at risk, and so on in turns.
-    risk: Vec<Seq>,
-    /// From here on the monitor could not judge.
+    /// Where the promise started and stopped being at risk, alternately.
+    risk_changes: Vec<Seq>,
+    /// The record from which the monitor could not judge.
     given_up: Option<Seq>,
 }
 
 impl History {
-    fn keep(&mut self, seq: Seq, checked: u32, at_risk: bool) {
-        if checked as usize > self.tested.len() {
+    fn update(&mut self, seq: Seq, times_tested: u32, at_risk: bool) {
+        if times_tested as usize > self.tested.len() {
             self.tested.push(seq);
         }
-        if at_risk != is_odd(self.risk.len()) {
-            self.risk.push(seq);
+        if at_risk != is_odd(self.risk_changes.len()) {
+            self.risk_changes.push(seq);
         }
     }
 
     fn verdict(&self, happened: usize) -> Verdict {
-        let before = |seqs: &[Seq]| seqs.partition_point(|seq| seq.index() < happened);
-        let (checked, violations) = (before(&self.tested), before(&self.broken));
-        let state = match () {
-            () if violations > 0 => State::Broken,
-            () if before(self.given_up.as_slice()) > 0 => return Verdict::UNKNOWN,
-            () if is_odd(before(&self.risk)) => State::AtRisk,
-            () if checked > 0 => State::Kept,
-            () => State::Unknown,
+        let count_before = |seqs: &[Seq]| seqs.partition_point(|seq| seq.index() < happened);
+        let (checked, violations) = (count_before(&self.tested), count_before(&self.broken));
+        let state = if violations > 0 {
+            State::Broken
+        } else if count_before(self.given_up.as_slice()) > 0 {
+            return Verdict::UNKNOWN;
+        } else if is_odd(count_before(&self.risk_changes)) {
+            State::AtRisk
+        } else if checked > 0 {
+            State::Kept
+        } else {
+            State::Unknown
         };
         Verdict {
             state,

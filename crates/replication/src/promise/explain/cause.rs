@@ -1,65 +1,58 @@
-//! Finds out why a replica missed a write, and says it in a clause.
+//! Finds out why a replica did not have a write at some moment, and puts the reason into a clause.
+//!
+//! [`Cause::find`] replays the records about that replica, and keeps how far the write had come. Each `Seq` in a [`Cause`] is
+//! the number of a record that proves it.
 
 use text::tr;
 
-use crate::primitives::ids::{KeyId, NodeId, Position, Version, WriteId};
+use crate::primitives::ids::{NodeId, Version};
 use crate::primitives::time::SimTime;
-use crate::promise::Case;
-use crate::promise::explain::evidence::{Look, STEPS_MAX};
+use crate::promise::explain::context::{Context, STEPS_MAX};
+use crate::promise::explain::lookups::Lookup;
+use crate::promise::explain::missing::{MissingWrite, origin};
 use crate::promise::explain::obstacle::Obstacle;
 use crate::promise::explain::words;
 use crate::scenario::{Backlog, ProtocolKind};
-use crate::trace::{Carries, Kind, MessageKind, Record, Seq};
+use crate::trace::{Kind, Record, Seq};
 
 /// What the word "later" in a sentence refers to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Since {
+pub(crate) enum RelativeTo {
     /// The event that the sentence has just described.
-    JustTold,
+    LastEvent,
     /// The replica's answer, which the sentence must name.
-    Answered,
-}
-
-/// A write that a replica should have had.
-#[derive(Clone, Copy, Debug)]
-pub(crate) struct Missing {
-    /// The write.
-    pub write: WriteId,
-    /// Its key.
-    pub key: KeyId,
-    /// Its version.
-    pub version: Version,
+    Answer,
 }
 
 /// Why a replica missed a write at a moment.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Cause {
-    /// A leader of a higher epoch was promoted without it.
+    /// A leader of a higher epoch was promoted without the write.
     LeftBehind { promoted: Seq },
-    /// The replica had removed it from its log.
+    /// The replica had removed the write from its log.
     Discarded { discarded: Seq },
-    /// The replica had it only in memory, and crashed.
+    /// The replica had the write only in memory, and crashed.
     Forgotten { arrived: Seq, crashed: Seq },
     /// No message with the write had been sent to the replica.
     NotSent,
-    /// None had been sent, because of a fault.
-    Hindered(Obstacle),
+    /// A fault had kept the write from being sent.
+    Blocked(Obstacle),
     /// Leaderless: the replica coordinated the write, but had not stored it itself.
     NotStored,
     /// The message was lost on the way.
     Lost { sent: Seq },
     /// The message was sent over a link that was cut.
     Cut { sent: Seq, lost: Seq },
-    /// Somebody dropped the message.
+    /// The message was dropped on purpose.
     Dropped { sent: Seq, dropped: Seq },
     /// The replica was down, and another replica keeps a hint for it.
-    KeptElsewhere { kept: Seq },
+    KeptAsHint { kept: Seq },
     /// Another replica kept a hint for it, but deleted the hint because it was too old.
-    Expired { gone: Seq },
+    HintExpired { gone: Seq },
     /// The write is a deletion, and the replica had deleted the tombstone because it was too old.
     TombstoneGone { gone: Seq },
     /// The message arrived while the replica was paused, and the replica had not handled it yet.
-    Waited {
+    QueuedWhilePaused {
         sent: Seq,
         delayed: Option<Seq>,
         paused: Seq,
@@ -70,10 +63,10 @@ pub(crate) enum Cause {
     /// The replica had the write, but its disk was replaced by an older copy.
     DiskReplaced { had: Seq, restored: Seq },
     /// The replica had stored the write, but its rule for conflicts chose an older one.
-    Outranked { had: Seq, by: Seq },
+    Outranked { had: Seq, replaced: Seq },
     /// The message arrived while the replica was down.
     Undelivered { sent: Seq, undelivered: Seq },
-    /// The message was still on the wire. Somebody may have delayed it.
+    /// The message was still on the wire. `delayed` is set if it was delayed on purpose.
     InFlight {
         sent: Seq,
         arrives: SimTime,
@@ -96,218 +89,51 @@ pub(crate) enum Cause {
     },
     /// The write may have been sent: the records do not name everything that a message carried.
     Unclear { sent: Seq },
-    /// The search went too far back and was given up.
-    Untold,
-}
-
-impl Missing {
-    /// The replica or proxy that took the write from its client, if the version names it.
-    fn taken_by(self) -> Option<NodeId> {
-        match self.version {
-            Version::Log(_) => None,
-            Version::Stamp { coordinator, .. } => Some(coordinator),
-            Version::Revision { node, .. } => Some(node),
-            Version::Dotted { dot, .. } => Some(dot.node),
-        }
-    }
-
-    /// Whether the replica's disk holds the write, or one that supersedes it, after a record that concerns
-    /// the replica. `None` if the record does not tell. Hints do not count.
-    pub(crate) fn is_held_after(self, record: &Record) -> Option<bool> {
-        match record.kind {
-            Kind::Persisted { position, .. } if self.is_at(position) => Some(true),
-            Kind::Discarded { position, .. } if self.is_at(position) => Some(false),
-            Kind::Stored {
-                key,
-                version,
-                newest: true,
-                ..
-            } if key == self.key => {
-                if version.covers(&self.version) {
-                    Some(true)
-                } else {
-                    // If neither version covers the other, both stay as siblings.
-                    self.version.covers(&version).then_some(false)
-                }
-            }
-            Kind::TombstoneGone { key, version, .. } if key == self.key => {
-                version.covers(&self.version).then_some(false)
-            }
-            Kind::Crashed {
-                disk_lost: true, ..
-            }
-            | Kind::Restored { .. } => Some(false),
-            _ => None,
-        }
-    }
-
-    /// Whether its rule for conflicts can prefer an older write: an edit to a deletion, or the last to arrive.
-    fn can_lose_to_older(self) -> bool {
-        self.version.wins_by_arrival() || self.version.revision_hash().is_some()
-    }
-
-    /// What a record that concerns the replica tells about the write there, if it does.
-    fn told_by(self, record: &Record, of: NodeId, now: SimTime, so_far: Cause) -> Option<Cause> {
-        let seq = record.seq;
-        match record.kind {
-            Kind::Sent {
-                message,
-                carries,
-                arrives,
-                ..
-            } => match self.is_carried_by(message, carries) {
-                Some(true) => Some(match (arrives, self.version) {
-                    (None, _) => Cause::Lost { sent: seq },
-                    (Some(arrives), _) if arrives >= now => Cause::InFlight {
-                        sent: seq,
-                        arrives,
-                        delayed: None,
-                    },
-                    (Some(_), Version::Log(_)) => Cause::Gap { sent: seq },
-                    (Some(_), _) => Cause::Persisting { arrived: seq },
-                }),
-                Some(false) => None,
-                None => Some(Cause::Unclear { sent: seq }),
-            },
-            Kind::Lost { cut: true }
-                if so_far
-                    == (Cause::Lost {
-                        sent: record.cause?,
-                    }) =>
-            {
-                let sent = record.cause?;
-                Some(Cause::Cut { sent, lost: seq })
-            }
-            Kind::Undelivered => match so_far {
-                Cause::Gap { sent } | Cause::Persisting { arrived: sent }
-                    if record.cause == Some(sent) =>
-                {
-                    Some(Cause::Undelivered {
-                        sent,
-                        undelivered: seq,
-                    })
-                }
-                _ => None,
-            },
-            Kind::Appended { position, .. } if self.is_at(position) => {
-                Some(Cause::Persisting { arrived: seq })
-            }
-            Kind::Persisted { position, .. } if self.is_at(position) => {
-                Some(Cause::NotShown { persisted: seq })
-            }
-            Kind::Stored { write, newest, .. } if write == self.write => {
-                Some(if newest || self.version.revision_hash() != Some(0) {
-                    Cause::NotShown { persisted: seq }
-                } else {
-                    Cause::Outranked { had: seq, by: seq }
-                })
-            }
-            Kind::Stored { .. }
-                if self.can_lose_to_older() && self.is_held_after(record) == Some(false) =>
-            {
-                match so_far {
-                    Cause::NotShown { persisted: had } => Some(Cause::Outranked { had, by: seq }),
-                    _ => None,
-                }
-            }
-            Kind::Discarded { position, .. } if self.is_at(position) => {
-                Some(Cause::Discarded { discarded: seq })
-            }
-            Kind::Stopped { .. } => Some(Cause::Stopped { stopped: seq }),
-            Kind::Crashed { disk_lost, .. } => match so_far {
-                Cause::NotShown { persisted } if disk_lost => Some(Cause::DiskLost {
-                    persisted,
-                    crashed: seq,
-                }),
-                Cause::Persisting { arrived } => Some(Cause::Forgotten {
-                    arrived,
-                    crashed: seq,
-                }),
-                _ => None,
-            },
-            Kind::Restored { .. } => match so_far {
-                Cause::NotShown { persisted: had } | Cause::Persisting { arrived: had } => {
-                    Some(Cause::DiskReplaced { had, restored: seq })
-                }
-                _ => None,
-            },
-            Kind::HintKept { home, write, .. } if (home, write) == (of, self.write) => {
-                Some(Cause::KeptElsewhere { kept: seq })
-            }
-            Kind::HintGone {
-                home,
-                write,
-                expired: true,
-                ..
-            } if (home, write) == (of, self.write) => Some(Cause::Expired { gone: seq }),
-            Kind::TombstoneGone { write, .. } if write == self.write => {
-                Some(Cause::TombstoneGone { gone: seq })
-            }
-            _ => None,
-        }
-    }
-
-    fn is_at(self, position: Position) -> bool {
-        self.version == Version::Log(position)
-    }
-
-    /// Whether a message carries the write; `None` if the record does not tell.
-    fn is_carried_by(self, message: MessageKind, carries: Carries) -> Option<bool> {
-        let is_last = carries.write == Some(self.write);
-        match self.version {
-            Version::Log(position) => Some(match (message, carries.from, carries.upto) {
-                (MessageKind::Append, from, Some(upto)) if carries.entries > 0 => {
-                    let starts = from.map_or(upto.index, |from| from.index);
-                    // A later epoch may use an index again. The end of the batch shows which entry it is.
-                    (starts..=upto.index).contains(&position.index)
-                        && position.epoch <= upto.epoch
-                        && (position.index < upto.index || position == upto)
-                }
-                (MessageKind::Snapshot, _, Some(upto)) => position <= upto,
-                _ => is_last,
-            }),
-            // A message with several updates names only the last.
-            _ => (is_last || carries.entries <= 1).then_some(is_last),
-        }
-    }
+    /// The trace lacks the invocation of the write, or the search reached its limit.
+    Unknown,
 }
 
 impl Cause {
     /// Why `node` missed the write just before the record `before`.
-    pub(crate) fn of(case: &Case<'_>, node: NodeId, missing: Missing, before: Seq) -> Self {
-        let Some(invoked) = case.index.invoked(missing.write) else {
-            return Cause::Untold;
+    pub(crate) fn find(
+        ctx: &Context<'_>,
+        node: NodeId,
+        missing: MissingWrite,
+        before: Seq,
+    ) -> Self {
+        let Some(invoked) = ctx.index.invoked(missing.write) else {
+            return Cause::Unknown;
         };
-        let partition = case.scenario.partition_of(missing.key);
+        let partition = ctx.scenario.partition_of(missing.key);
         if let Version::Log(position) = missing.version
-            && let Some(promoted) = case.left_behind(partition, position, invoked, before)
+            && let Some(promoted) = ctx.promotion_without(partition, position, invoked, before)
         {
             return Cause::LeftBehind { promoted };
         }
         if let Version::Log(position) = missing.version
-            && let Some(successor) = case
+            && let Some(successor) = ctx
                 .index
                 .successor(partition, position.epoch)
-                .filter(|it| it.seq < invoked.min(before))
+                .filter(|successor| successor.seq < invoked.min(before))
         {
-            return Cause::Hindered(Obstacle::OldLeader {
-                by: successor.node,
+            return Cause::Blocked(Obstacle::OldLeader {
+                new_leader: successor.node,
                 promoted: successor.seq,
             });
         }
-        let now = case.at(before);
-        let mut cause = if missing.taken_by() == Some(node) {
+        let now = ctx.time_of(before);
+        let mut cause = if origin(missing.version) == Some(node) {
             Cause::NotStored
         } else {
             Cause::NotSent
         };
         let mut paused = None;
-        for (step, record) in case
-            .of_replica(node, partition, invoked, before)
+        for (step, record) in ctx
+            .replica_records(node, partition, invoked, before)
             .enumerate()
         {
             if step == STEPS_MAX {
-                return Cause::Untold;
+                return Cause::Unknown;
             }
             match record.kind {
                 Kind::Paused { .. } => paused = Some(record),
@@ -315,10 +141,10 @@ impl Cause {
                 Kind::Resumed { .. } if record.at == now => {
                     if let (Cause::Gap { sent } | Cause::Persisting { arrived: sent }, Some(paused)) =
                         (cause, paused)
-                        && let Some(delayed) = case.arrived_by(sent, paused.at, before)
-                        && !case.delivered_since(record.seq, sent, before)
+                        && let Some(delayed) = ctx.arrival_since(sent, paused.at, before)
+                        && !ctx.was_delivered_between(record.seq, sent, before)
                     {
-                        cause = Cause::Waited {
+                        cause = Cause::QueuedWhilePaused {
                             sent,
                             delayed,
                             paused: paused.seq,
@@ -332,8 +158,8 @@ impl Cause {
                 }
                 _ => {}
             }
-            let told = missing.told_by(record, node, now, cause);
-            match told.map(|told| told.as_it_went(case, now, before)) {
+            let update = cause_in(missing, record, node, now, cause);
+            match update.map(|next| next.with_drop_or_delay(ctx, now, before)) {
                 // Nothing had arrived before. A link keeps the order of repeated messages, unless one was
                 // delayed.
                 Some(
@@ -341,7 +167,7 @@ impl Cause {
                         arrives, delayed, ..
                     },
                 ) if !cause.has_arrived() => {
-                    if !matches!(cause, Cause::InFlight { arrives: known, .. } if known <= arrives)
+                    if !matches!(cause, Cause::InFlight { arrives: earliest, .. } if earliest <= arrives)
                     {
                         cause = next;
                     }
@@ -350,19 +176,19 @@ impl Cause {
                     }
                 }
                 Some(next) if next.is_setback() => cause = next,
-                Some(next) if next.nears() >= cause.nears() => cause = next,
+                Some(next) if next.progress() >= cause.progress() => cause = next,
                 _ => {}
             }
         }
         match cause {
             Cause::NotSent => {
-                Obstacle::of(case, node, missing, invoked, before).map_or(cause, Cause::Hindered)
+                Obstacle::find(ctx, node, missing, invoked, before).map_or(cause, Cause::Blocked)
             }
             Cause::NotShown { persisted: had } => {
-                Cause::backlog(case, node, missing, had, before).unwrap_or(cause)
+                Cause::backlog(ctx, node, missing, had, before).unwrap_or(cause)
             }
-            Cause::Stopped { stopped } if case.scenario.has_stopped_applying(node, now) => {
-                Cause::backlog(case, node, missing, stopped, before).unwrap_or(cause)
+            Cause::Stopped { stopped } if ctx.scenario.has_stopped_applying(node, now) => {
+                Cause::backlog(ctx, node, missing, stopped, before).unwrap_or(cause)
             }
             _ => cause,
         }
@@ -370,26 +196,27 @@ impl Cause {
 
     /// The backlog, if that is why a replica does not show a write that it `had`.
     fn backlog(
-        case: &Case<'_>,
+        ctx: &Context<'_>,
         node: NodeId,
-        missing: Missing,
+        missing: MissingWrite,
         had: Seq,
         before: Seq,
     ) -> Option<Self> {
         let (Version::Log(position), ProtocolKind::SingleLeader) =
-            (missing.version, case.scenario.structure.kind)
+            (missing.version, ctx.scenario.structure.kind)
         else {
             return None;
         };
-        let promotion = case.leads_since(node, case.scenario.partition_of(missing.key), before)?;
+        let promotion =
+            ctx.active_promotion(node, ctx.scenario.partition_of(missing.key), before)?;
         let acknowledged = if position.epoch < promotion.epoch {
             None
         } else {
             // Without a backlog, a leader shows a write when it acknowledges it, or when it commits it.
-            let acknowledged = case.index.acknowledged(missing.write)?;
-            let options = &case.scenario.settings.options;
+            let acknowledged = ctx.index.acknowledged(missing.write)?;
+            let options = &ctx.scenario.settings.options;
             let is_behind_backlog = options.backlog == Backlog::ServedStale
-                && case.at(promotion.seq) > SimTime::ZERO
+                && ctx.time_of(promotion.seq) > SimTime::ZERO
                 && acknowledged < before;
             Some(is_behind_backlog.then_some(acknowledged)?)
         };
@@ -400,8 +227,8 @@ impl Cause {
         })
     }
 
-    /// Corrects the cause that a sending suggests, if somebody has dropped or delayed the message since.
-    fn as_it_went(self, case: &Case<'_>, now: SimTime, before: Seq) -> Self {
+    /// Corrects the cause that a `Sent` record suggests, if the message was dropped or delayed afterwards.
+    fn with_drop_or_delay(self, ctx: &Context<'_>, now: SimTime, before: Seq) -> Self {
         let (Cause::Lost { sent }
         | Cause::InFlight { sent, .. }
         | Cause::Gap { sent }
@@ -409,13 +236,13 @@ impl Cause {
         else {
             return self;
         };
-        let Some(disturbed) = case.disturbed(sent, before) else {
+        let Some(interference) = ctx.last_drop_or_delay(sent, before) else {
             return self;
         };
-        match (disturbed.kind, self) {
+        match (interference.kind, self) {
             (Kind::Dropped, _) => Cause::Dropped {
                 sent,
-                dropped: disturbed.seq,
+                dropped: interference.seq,
             },
             (
                 Kind::Delayed { ends },
@@ -423,20 +250,22 @@ impl Cause {
             ) if ends >= now => Cause::InFlight {
                 sent,
                 arrives: ends,
-                delayed: Some(disturbed.seq),
+                delayed: Some(interference.seq),
             },
             _ => self,
         }
     }
 
-    /// How close the write had come to being shown. So a repeated message does not hide how far an earlier
+    /// How close the write had come to being shown. Comparing this keeps a resent message from hiding how far an earlier
     /// one had come.
-    fn nears(self) -> u8 {
+    fn progress(self) -> u8 {
         match self {
-            Cause::Untold | Cause::Unclear { .. } | Cause::NotSent | Cause::NotStored => 0,
+            Cause::Unknown | Cause::Unclear { .. } | Cause::NotSent | Cause::NotStored => 0,
             Cause::Lost { .. } | Cause::Cut { .. } | Cause::Dropped { .. } => 1,
-            Cause::Undelivered { .. } | Cause::Hindered(_) => 1,
-            Cause::KeptElsewhere { .. } | Cause::Expired { .. } | Cause::Waited { .. } => 1,
+            Cause::Undelivered { .. } | Cause::Blocked(_) => 1,
+            Cause::KeptAsHint { .. }
+            | Cause::HintExpired { .. }
+            | Cause::QueuedWhilePaused { .. } => 1,
             Cause::TombstoneGone { .. } | Cause::Outranked { .. } => 1,
             Cause::DiskLost { .. } | Cause::DiskReplaced { .. } => 1,
             Cause::LeftBehind { .. } | Cause::Discarded { .. } | Cause::Forgotten { .. } => 1,
@@ -475,8 +304,8 @@ impl Cause {
 
     /// The records that prove the cause. A search through only these records finds the same cause again.
     pub(crate) fn evidence(self) -> impl Iterator<Item = Seq> {
-        let mut further = None;
-        let (one, two, three) = match self {
+        let mut fourth = None;
+        let (first, second, third) = match self {
             Cause::LeftBehind { promoted: seq }
             | Cause::Discarded { discarded: seq }
             | Cause::Lost { sent: seq }
@@ -484,43 +313,46 @@ impl Cause {
             | Cause::Gap { sent: seq }
             | Cause::Stopped { stopped: seq }
             | Cause::Persisting { arrived: seq }
-            | Cause::KeptElsewhere { kept: seq }
-            | Cause::Expired { gone: seq }
+            | Cause::KeptAsHint { kept: seq }
+            | Cause::HintExpired { gone: seq }
             | Cause::TombstoneGone { gone: seq }
             | Cause::NotShown { persisted: seq } => (Some(seq), None, None),
             Cause::InFlight { sent, delayed, .. } => (Some(sent), delayed, None),
             Cause::Undelivered {
-                sent: one,
-                undelivered: two,
+                sent: first,
+                undelivered: second,
             }
             | Cause::Dropped {
-                sent: one,
-                dropped: two,
+                sent: first,
+                dropped: second,
             }
             | Cause::Cut {
-                sent: one,
-                lost: two,
+                sent: first,
+                lost: second,
             }
             | Cause::Forgotten {
-                arrived: one,
-                crashed: two,
+                arrived: first,
+                crashed: second,
             }
             | Cause::DiskLost {
-                persisted: one,
-                crashed: two,
+                persisted: first,
+                crashed: second,
             }
-            | Cause::Outranked { had: one, by: two }
+            | Cause::Outranked {
+                had: first,
+                replaced: second,
+            }
             | Cause::DiskReplaced {
-                had: one,
-                restored: two,
-            } => (Some(one), Some(two), None),
-            Cause::Waited {
+                had: first,
+                restored: second,
+            } => (Some(first), Some(second), None),
+            Cause::QueuedWhilePaused {
                 sent,
                 delayed,
                 paused,
                 resumed,
             } => {
-                further = delayed;
+                fourth = delayed;
                 (Some(sent), Some(paused), Some(resumed))
             }
             Cause::Backlog {
@@ -528,32 +360,31 @@ impl Cause {
                 promoted,
                 acknowledged,
             } => (Some(had), Some(promoted), acknowledged),
-            Cause::Hindered(obstacle) => {
-                let [one, two] = obstacle.evidence();
-                (one, two, None)
+            Cause::Blocked(obstacle) => {
+                let [first, second] = obstacle.evidence();
+                (first, second, None)
             }
-            Cause::NotSent | Cause::NotStored | Cause::Untold => (None, None, None),
+            Cause::NotSent | Cause::NotStored | Cause::Unknown => (None, None, None),
         };
-        [one, two, three, further].into_iter().flatten()
+        [first, second, third, fourth].into_iter().flatten()
     }
 
-    /// The cause as a clause, without a full stop. Empty for [`Cause::Untold`].
+    /// The cause as a clause, without a full stop. Empty for [`Cause::Unknown`].
     pub(crate) fn clause(
         self,
-        case: &Case<'_>,
-        look: Look,
-        missing: Missing,
-        since: Since,
+        ctx: &Context<'_>,
+        lookup: Lookup,
+        missing: MissingWrite,
+        relative_to: RelativeTo,
     ) -> String {
-        let names = case.names();
-        let (write, replica) = (words::chip(missing.write), names.node(look.node));
+        let names = ctx.names();
+        let (write, replica) = (words::write_label(missing.write), names.node(lookup.node));
         let not_applied =
             || tr!("{replica} had stopped applying writes, so it did not show {write}");
         match self {
-            Cause::LeftBehind { promoted } => match case.record(promoted).map(|record| record.kind)
-            {
+            Cause::LeftBehind { promoted } => match ctx.kind(promoted) {
                 Some(Kind::Promoted { node, epoch, .. }) => {
-                    let (leader, when) = (names.node(node), words::moment(case.at(promoted)));
+                    let (leader, when) = (names.node(node), words::time(ctx.time_of(promoted)));
                     tr!("{leader} had become leader of epoch {epoch} at {when} without {write}")
                 }
                 _ => String::new(),
@@ -561,35 +392,35 @@ impl Cause {
             Cause::Discarded { discarded } => {
                 tr!(
                     "{replica} had discarded {write} at {when}",
-                    when = words::moment(case.at(discarded))
+                    when = words::time(ctx.time_of(discarded))
                 )
             }
             Cause::Stopped { stopped }
-                if case
+                if ctx
                     .scenario
-                    .has_stopped_applying(look.node, case.at(stopped)) =>
+                    .has_stopped_applying(lookup.node, ctx.time_of(stopped)) =>
             {
                 not_applied()
             }
             Cause::NotShown { .. }
-                if case
+                if ctx
                     .scenario
-                    .has_stopped_applying(look.node, case.at(look.served)) =>
+                    .has_stopped_applying(lookup.node, ctx.time_of(lookup.seq)) =>
             {
                 not_applied()
             }
             Cause::Stopped { stopped } => {
-                let when = words::moment(case.at(stopped));
+                let when = words::time(ctx.time_of(stopped));
                 tr!(
                     "{replica} had stopped at {when}, since it can’t apply the log of another storage version"
                 )
             }
             Cause::Forgotten { crashed, .. } => {
-                let when = words::moment(case.at(crashed));
+                let when = words::time(ctx.time_of(crashed));
                 tr!("{replica} had crashed at {when}, before {write} was on its disk")
             }
             Cause::NotSent => tr!("{write} had not been sent to {replica} yet"),
-            Cause::Hindered(obstacle) => obstacle.clause(case, look.node, missing),
+            Cause::Blocked(obstacle) => obstacle.clause(ctx, lookup.node, missing),
             Cause::NotStored => tr!("{replica} had not stored {write} yet"),
             Cause::Lost { .. } => {
                 tr!("{write} had not reached {replica}, because the message was lost")
@@ -598,40 +429,40 @@ impl Cause {
                 tr!("{write} had been sent to {replica} over a link that was cut")
             }
             Cause::Dropped { dropped, .. } => {
-                let when = words::moment(case.at(dropped));
+                let when = words::time(ctx.time_of(dropped));
                 tr!("{write} had been dropped on its way to {replica} at {when}")
             }
-            Cause::KeptElsewhere { kept } | Cause::Expired { gone: kept } => {
-                match case.record(kept).map(|record| record.kind) {
+            Cause::KeptAsHint { kept: seq } | Cause::HintExpired { gone: seq } => {
+                match ctx.kind(seq) {
                     Some(Kind::HintKept { node, .. }) => {
                         let keeper = names.node(node);
                         tr!("{keeper} kept {write} for {replica}, which seemed to be down")
                     }
                     Some(Kind::HintGone { node, .. }) => {
-                        let (keeper, when) = (names.node(node), words::moment(case.at(kept)));
+                        let (keeper, when) = (names.node(node), words::time(ctx.time_of(seq)));
                         tr!("{keeper} had kept {write} for {replica} only until {when}")
                     }
                     _ => String::new(),
                 }
             }
             Cause::TombstoneGone { gone } => {
-                let when = words::moment(case.at(gone));
+                let when = words::time(ctx.time_of(gone));
                 tr!("{replica} had forgotten the deletion {write} at {when}")
             }
-            Cause::Waited { paused, .. } => {
-                let when = words::moment(case.at(paused));
+            Cause::QueuedWhilePaused { paused, .. } => {
+                let when = words::time(ctx.time_of(paused));
                 tr!(
                     "{write} had arrived after {replica} was paused at {when}, and {replica} had not come to it yet"
                 )
             }
             Cause::DiskLost { crashed, .. } => {
-                let when = words::moment(case.at(crashed));
+                let when = words::time(ctx.time_of(crashed));
                 tr!("{replica} had lost its disk at {when}, and {write} with it")
             }
             Cause::DiskReplaced { restored, .. } => {
                 tr!(
                     "{clause}, without {write}",
-                    clause = words::restored(case, restored)
+                    clause = words::restored_disk(ctx, restored)
                 )
             }
             Cause::Outranked { .. } => {
@@ -641,18 +472,18 @@ impl Cause {
             Cause::InFlight {
                 arrives, delayed, ..
             } => {
-                let wait = words::span(arrives.since_us(case.at(look.served)));
-                match (delayed, since) {
-                    (Some(_), Since::JustTold) => tr!(
+                let wait = words::duration(arrives.since_us(ctx.time_of(lookup.seq)));
+                match (delayed, relative_to) {
+                    (Some(_), RelativeTo::LastEvent) => tr!(
                         "{write} had been delayed on its way to {replica}, and was due {wait} later"
                     ),
-                    (Some(_), Since::Answered) => tr!(
+                    (Some(_), RelativeTo::Answer) => tr!(
                         "{write} had been delayed on its way to {replica}, and was due {wait} after {replica} answered"
                     ),
-                    (None, Since::JustTold) => {
+                    (None, RelativeTo::LastEvent) => {
                         tr!("{write} was on its way to {replica}, and would arrive {wait} later")
                     }
-                    (None, Since::Answered) => tr!(
+                    (None, RelativeTo::Answer) => tr!(
                         "{write} was on its way to {replica}, and would arrive {wait} after {replica} answered"
                     ),
                 }
@@ -660,7 +491,7 @@ impl Cause {
             Cause::Gap { .. } => {
                 tr!("{write} had reached {replica}, but an entry before it had not")
             }
-            Cause::Persisting { .. } if case.scenario.delivers_causally() => tr!(
+            Cause::Persisting { .. } if ctx.scenario.delivers_causally() => tr!(
                 "{write} had reached {replica}, but still waited for an earlier write or for the disk"
             ),
             Cause::Persisting { .. } => {
@@ -671,13 +502,123 @@ impl Cause {
             }
             Cause::Backlog { promoted, .. } => tr!(
                 "{replica} had become leader at {when}, but had not applied its backlog yet, so it did not show {write}",
-                when = words::moment(case.at(promoted))
+                when = words::time(ctx.time_of(promoted))
             ),
             Cause::Unclear { sent } => tr!(
                 "{write} may have been among what was sent to {replica} at {when}",
-                when = words::moment(case.at(sent))
+                when = words::time(ctx.time_of(sent))
             ),
-            Cause::Untold => String::new(),
+            Cause::Unknown => String::new(),
         }
+    }
+}
+
+/// The cause after a record about `replica`, given the cause `so_far`. `None` if the record says nothing about the write.
+fn cause_in(
+    missing: MissingWrite,
+    record: &Record,
+    replica: NodeId,
+    now: SimTime,
+    so_far: Cause,
+) -> Option<Cause> {
+    let seq = record.seq;
+    match record.kind {
+        Kind::Sent {
+            message,
+            carries,
+            arrives,
+            ..
+        } => match missing.is_carried_by(message, carries) {
+            Some(true) => Some(match (arrives, missing.version) {
+                (None, _) => Cause::Lost { sent: seq },
+                (Some(arrives), _) if arrives >= now => Cause::InFlight {
+                    sent: seq,
+                    arrives,
+                    delayed: None,
+                },
+                (Some(_), Version::Log(_)) => Cause::Gap { sent: seq },
+                (Some(_), _) => Cause::Persisting { arrived: seq },
+            }),
+            Some(false) => None,
+            None => Some(Cause::Unclear { sent: seq }),
+        },
+        Kind::Lost { cut: true }
+            if so_far
+                == (Cause::Lost {
+                    sent: record.cause?,
+                }) =>
+        {
+            let sent = record.cause?;
+            Some(Cause::Cut { sent, lost: seq })
+        }
+        Kind::Undelivered => match so_far {
+            Cause::Gap { sent } | Cause::Persisting { arrived: sent }
+                if record.cause == Some(sent) =>
+            {
+                Some(Cause::Undelivered {
+                    sent,
+                    undelivered: seq,
+                })
+            }
+            _ => None,
+        },
+        Kind::Appended { position, .. } if missing.is_at(position) => {
+            Some(Cause::Persisting { arrived: seq })
+        }
+        Kind::Persisted { position, .. } if missing.is_at(position) => {
+            Some(Cause::NotShown { persisted: seq })
+        }
+        Kind::Stored { write, newest, .. } if write == missing.write => {
+            Some(if newest || missing.version.revision_hash() != Some(0) {
+                Cause::NotShown { persisted: seq }
+            } else {
+                Cause::Outranked {
+                    had: seq,
+                    replaced: seq,
+                }
+            })
+        }
+        Kind::Stored { .. }
+            if missing.can_lose_to_older() && missing.is_held_after(record) == Some(false) =>
+        {
+            match so_far {
+                Cause::NotShown { persisted: had } => Some(Cause::Outranked { had, replaced: seq }),
+                _ => None,
+            }
+        }
+        Kind::Discarded { position, .. } if missing.is_at(position) => {
+            Some(Cause::Discarded { discarded: seq })
+        }
+        Kind::Stopped { .. } => Some(Cause::Stopped { stopped: seq }),
+        Kind::Crashed { disk_lost, .. } => match so_far {
+            Cause::NotShown { persisted } if disk_lost => Some(Cause::DiskLost {
+                persisted,
+                crashed: seq,
+            }),
+            Cause::Persisting { arrived } => Some(Cause::Forgotten {
+                arrived,
+                crashed: seq,
+            }),
+            _ => None,
+        },
+        Kind::Restored { .. } => match so_far {
+            Cause::NotShown { persisted: had } | Cause::Persisting { arrived: had } => {
+                Some(Cause::DiskReplaced { had, restored: seq })
+            }
+            _ => None,
+        },
+        Kind::HintKept { home, write, .. } if (home, write) == (replica, missing.write) => {
+            Some(Cause::KeptAsHint { kept: seq })
+        }
+        Kind::HintGone {
+            home,
+            write,
+            expired: true,
+            ..
+        } if (home, write) == (replica, missing.write) => Some(Cause::HintExpired { gone: seq }),
+        Kind::TombstoneGone { write, .. } if write == missing.write => {
+            Some(Cause::TombstoneGone { gone: seq })
+        }
+        _ => None,
     }
 }

@@ -1,11 +1,12 @@
-//! Where a write is, and how it got there, for explanations of what did *not* go wrong.
+//! Finds which disks have a write, and by which route it reached a replica, to explain runs in which nothing went wrong.
 //!
-//! The facts come from the index and the [`holdings`] that explain a violation.
+//! It uses the same index and [`holdings`] as the explanations of violations.
 
-use super::cause::Missing;
 use super::holdings;
+use super::index::Index;
+use super::missing::MissingWrite;
 use crate::primitives::ids::{NodeId, Place, WriteId};
-use crate::promise::{Case, Index};
+use crate::promise::Context;
 use crate::scenario::Scenario;
 use crate::trace::{Kind, MessageKind, Record, Seq};
 
@@ -22,20 +23,20 @@ pub struct Custody<'a> {
 pub struct Holder {
     /// The node.
     pub node: NodeId,
-    /// Whether it has crashed. Its disk still counts.
+    /// Whether the node has crashed. Its disk still counts.
     pub is_down: bool,
-    /// If it keeps the write as a hint: the replica that the hint is for.
+    /// If the node keeps the write as a hint: the replica that the hint is for.
     pub hint_for: Option<NodeId>,
 }
 
-/// A way to a replica other than the write's own messages.
+/// A route by which a write reaches a replica, other than the write's own messages.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Detour {
-    /// This substitute kept a hint, and handed it over.
+    /// Hinted handoff from this node.
     Hint(NodeId),
     /// A read found the replica out of date.
     ReadRepair,
-    /// The replica compared its data with this one.
+    /// Anti-entropy with this peer.
     AntiEntropy(NodeId),
 }
 
@@ -55,28 +56,28 @@ impl<'a> Custody<'a> {
 
     /// The nodes that still have an acknowledged write itself, and not only one that has replaced it.
     pub fn holders(&self, write: WriteId) -> Vec<Holder> {
-        let (Some(missing), Some(last)) = (self.acknowledged(write), self.trace.last()) else {
+        let (Some(missing), Some(last)) = (self.acked_write(write), self.trace.last()) else {
             return Vec::new();
         };
-        let case = self.case();
+        let ctx = self.context();
         (self.scenario.structure.replicas())
-            .flat_map(|node| holdings::of_node(&case, node, missing, (None, last.seq)))
-            .filter(|holding| holding.is_itself && holding.until.is_none())
+            .flat_map(|node| holdings::holdings_on(&ctx, node, missing, (None, last.seq)))
+            .filter(|holding| holding.is_exact_write && holding.until.is_none())
             .map(|holding| Holder {
                 node: holding.node,
-                is_down: case.down_since(holding.node, Seq(last.seq.0 + 1)).is_some(),
-                hint_for: holding.home,
+                is_down: ctx.down_since(holding.node, Seq(last.seq.0 + 1)).is_some(),
+                hint_for: holding.hint_for,
             })
             .collect()
     }
 
     /// The detour by which a replica first stored a write. `None` if it came directly, or never.
     pub fn detour(&self, write: WriteId, replica: NodeId) -> Option<Detour> {
-        let case = self.case();
+        let ctx = self.context();
         let stored = self.trace.iter().find(|record| {
             matches!(record.kind, Kind::Stored { node, write: stored, .. } if (node, stored) == (replica, write))
         });
-        let mut causes = std::iter::successors(stored, |record| case.record(record.cause?));
+        let mut causes = std::iter::successors(stored, |record| ctx.record(record.cause?));
         let (message, from) = causes.find_map(|record| match record.kind {
             Kind::Sent { message, from, .. } => Some((message, from)),
             _ => None,
@@ -91,19 +92,19 @@ impl<'a> Custody<'a> {
         }
     }
 
-    fn case(&self) -> Case<'_> {
-        Case {
+    fn context(&self) -> Context<'_> {
+        Context {
             trace: self.trace,
             index: &self.index,
             scenario: self.scenario,
         }
     }
 
-    fn acknowledged(&self, write: WriteId) -> Option<Missing> {
-        let case = self.case();
-        let (_, key, _) = case.write(self.index.invoked(write)?)?;
-        match case.record(self.index.acknowledged(write)?)?.kind {
-            Kind::Acknowledged { version, .. } => Some(Missing {
+    fn acked_write(&self, write: WriteId) -> Option<MissingWrite> {
+        let ctx = self.context();
+        let (_, key, _) = ctx.invoked_write(self.index.invoked(write)?)?;
+        match ctx.kind(self.index.acknowledged(write)?)? {
+            Kind::Acknowledged { version, .. } => Some(MissingWrite {
                 write,
                 key,
                 version,

@@ -1,49 +1,41 @@
-//! Why a guard did not prevent a violation: why "done", an answer or an election was allowed.
+//! Finds the safeguards that should have prevented a violation (waiting for followers, clean elections, overlapping quorums),
+//! and says why each one failed.
 
 use text::tr;
 
-use super::diagnosis::Causes;
+use super::root_causes::Causes;
 use super::words;
-use crate::primitives::ids::NodeId;
-use crate::promise::{Case, Promise, Violation};
+use crate::primitives::ids::{NodeId, covers};
+use crate::promise::{Context, Promise, Violation};
 use crate::scenario::{Ack, ProtocolKind, QuorumScope};
-use crate::trace::{Action, Kind, Outcome, Record, Seq};
+use crate::trace::{Kind, Outcome, Record, Seq};
 
 /// A guard that has failed, with the record that shows it.
 #[derive(Clone, Copy)]
 pub(super) enum FailedGuard {
     /// The leader waits for the in-sync set, but was its only member.
-    ShrunkenSet {
-        leader: NodeId,
-        set: Seq,
-    },
+    ShrunkenSet { leader: NodeId, set_changed: Seq },
     /// A semi-synchronous leader had stopped waiting.
-    FellBack {
-        leader: NodeId,
-        since: Seq,
-    },
-    UncleanElection {
-        leader: NodeId,
-        set: Seq,
-    },
-    NoOverlap {
-        w: u8,
-        r: u8,
-    },
+    FellBack { leader: NodeId, since: Seq },
+    /// A replica outside the in-sync set was elected.
+    UncleanElection { leader: NodeId, set_changed: Seq },
+    /// The write quorum and the read quorum need not share a replica.
+    NoOverlap { w: u8, r: u8 },
 }
 
 impl FailedGuard {
-    pub fn all(case: &Case<'_>, violation: &Violation, evidence: &[&Record]) -> Vec<FailedGuard> {
-        type Guard = fn(&Case<'_>, &[&Record]) -> Option<FailedGuard>;
-        let guards: &[Guard] = match violation.promise {
+    /// The guards that failed in a violation, whose `evidence` is given as records.
+    pub fn all(ctx: &Context<'_>, violation: &Violation, evidence: &[&Record]) -> Vec<FailedGuard> {
+        type Check = fn(&Context<'_>, &[&Record]) -> Option<FailedGuard>;
+        let checks: &[Check] = match violation.promise {
             Promise::NoAckedWriteLost => &[lone_acknowledgement, unclean_election],
             _ if violation.causes.defeat_quorums() => &[],
             _ => &[no_overlap],
         };
-        Vec::from_iter(guards.iter().filter_map(|failed| failed(case, evidence)))
+        Vec::from_iter(checks.iter().filter_map(|check| check(ctx, evidence)))
     }
 
-    /// The cause that it adds to the one that the other evidence shows.
+    /// The root cause that this guard adds to those of the other evidence.
     pub fn cause(self) -> Causes {
         match self {
             FailedGuard::ShrunkenSet { .. } => Causes::SHRUNKEN_SET,
@@ -54,28 +46,35 @@ impl FailedGuard {
 
     pub fn evidence(self) -> Vec<Seq> {
         match self {
-            FailedGuard::ShrunkenSet { set: seq, .. }
-            | FailedGuard::UncleanElection { set: seq, .. }
+            FailedGuard::ShrunkenSet {
+                set_changed: seq, ..
+            }
+            | FailedGuard::UncleanElection {
+                set_changed: seq, ..
+            }
             | FailedGuard::FellBack { since: seq, .. } => vec![seq],
             FailedGuard::NoOverlap { .. } => Vec::new(),
         }
     }
 
-    pub fn sentence(self, case: &Case<'_>) -> String {
-        let (name, moment) = (
-            |node| case.names().node(node),
-            |seq| words::moment(case.at(seq)),
+    pub fn sentence(self, ctx: &Context<'_>) -> String {
+        let (name, time_of) = (
+            |node| ctx.names().node(node),
+            |seq| words::time(ctx.time_of(seq)),
         );
         match self {
-            FailedGuard::ShrunkenSet { leader, set } => tr!(
+            FailedGuard::ShrunkenSet {
+                leader,
+                set_changed,
+            } => tr!(
                 "The in-sync set had shrunk to {leader} at {when}, so “done” needed no other copy.",
                 leader = name(leader),
-                when = moment(set)
+                when = time_of(set_changed)
             ),
             FailedGuard::FellBack { leader, since } => tr!(
                 "{leader} had stopped waiting for followers at {when}, after its timeout.",
                 leader = name(leader),
-                when = moment(since)
+                when = time_of(since)
             ),
             FailedGuard::UncleanElection { leader, .. } => tr!(
                 "{leader} was outside the in-sync set, so this was an unclean election.",
@@ -83,39 +82,39 @@ impl FailedGuard {
             ),
             FailedGuard::NoOverlap { w, r } => tr!(
                 "W + R = {w} + {r} is not more than N = {n}, so a read can miss a write.",
-                n = case.scenario.structure.copies
+                n = ctx.scenario.structure.copies
             ),
         }
     }
 }
 
-fn lone_acknowledgement(case: &Case<'_>, evidence: &[&Record]) -> Option<FailedGuard> {
-    evidence.iter().find_map(|done| {
+/// Applies if a leader acknowledged a write without waiting for any follower.
+fn lone_acknowledgement(ctx: &Context<'_>, evidence: &[&Record]) -> Option<FailedGuard> {
+    evidence.iter().find_map(|ack| {
         let Kind::Acknowledged {
             node: leader,
             partition,
             ..
-        } = done.kind
+        } = ack.kind
         else {
             return None;
         };
-        let last = case.record(case.index.awaited_set(partition, done.seq)?)?;
-        let waits = || {
-            case.scenario.structure.nodes > 1 && !case.scenario.settings.options.ack_leader_alone
-        };
-        match (last.kind, case.scenario.settings_at(done.at).ack) {
+        let last_change = ctx.record(ctx.index.awaited_set(partition, ack.seq)?)?;
+        let should_wait =
+            || ctx.scenario.structure.nodes > 1 && !ctx.scenario.settings.options.ack_leader_alone;
+        match (last_change.kind, ctx.scenario.settings_at(ack.at).ack) {
             (Kind::InSync { members, .. }, Ack::InSync { .. })
-                if members == leader.bit() && waits() =>
+                if members == leader.bit() && should_wait() =>
             {
                 Some(FailedGuard::ShrunkenSet {
                     leader,
-                    set: last.seq,
+                    set_changed: last_change.seq,
                 })
             }
             (Kind::FellBack { node, .. }, Ack::SemiSync { .. }) if node == leader => {
                 Some(FailedGuard::FellBack {
                     leader,
-                    since: last.seq,
+                    since: last_change.seq,
                 })
             }
             _ => None,
@@ -123,19 +122,19 @@ fn lone_acknowledgement(case: &Case<'_>, evidence: &[&Record]) -> Option<FailedG
     })
 }
 
-fn unclean_election(case: &Case<'_>, evidence: &[&Record]) -> Option<FailedGuard> {
+fn unclean_election(ctx: &Context<'_>, evidence: &[&Record]) -> Option<FailedGuard> {
     evidence.iter().rev().find_map(|promoted| {
         let Kind::Promoted { node: leader, partition, .. } = promoted.kind else { return None };
-        let set = case.index.awaited_set(partition, promoted.seq)?;
-        let is_outside = matches!(case.record(set)?.kind, Kind::InSync { members, .. } if members & leader.bit() == 0);
-        let is_allowed = matches!(case.scenario.settings_at(promoted.at).ack, Ack::InSync { unclean: true, .. });
-        (is_outside && is_allowed).then_some(FailedGuard::UncleanElection { leader, set })
+        let set_changed = ctx.index.awaited_set(partition, promoted.seq)?;
+        let is_outside = matches!(ctx.kind(set_changed)?, Kind::InSync { members, .. } if members & leader.bit() == 0);
+        let is_allowed = matches!(ctx.scenario.settings_at(promoted.at).ack, Ack::InSync { unclean: true, .. });
+        (is_outside && is_allowed).then_some(FailedGuard::UncleanElection { leader, set_changed })
     })
 }
 
 /// Applies if the evidence ends with a read that misses a write, which was acknowledged before the read began.
-fn no_overlap(case: &Case<'_>, evidence: &[&Record]) -> Option<FailedGuard> {
-    let scenario = case.scenario;
+fn no_overlap(ctx: &Context<'_>, evidence: &[&Record]) -> Option<FailedGuard> {
+    let scenario = ctx.scenario;
     if scenario.structure.kind != ProtocolKind::Leaderless {
         return None;
     }
@@ -143,20 +142,33 @@ fn no_overlap(case: &Case<'_>, evidence: &[&Record]) -> Option<FailedGuard> {
         Kind::Saw { op, key, held, .. } => Some((op, key, held)),
         _ => None,
     })?;
-    let invocation = |of| {
+    let invocation = |wanted| {
         evidence
             .iter()
-            .find(|it| matches!(it.kind, Kind::Invoked { op, .. } if op == of))
+            .find(|record| matches!(record.kind, Kind::Invoked { op, .. } if op == wanted))
     };
-    let asked = invocation(read)?;
-    evidence.iter().filter(|it| it.seq < asked.seq).find_map(|ended| {
-        let Kind::Ended { op: write, outcome: Outcome::Written { version } } = ended.kind else { return None };
-        let written = invocation(write)?;
-        let is_missed = matches!(written.kind, Kind::Invoked { action: Action::Write { key: of, .. }, .. } if of == key)
-            && !held.version.is_some_and(|it| it.covers(&version));
-        let [then, now] = [written, asked].map(|it| scenario.settings_at(it.at));
-        let (w, r) = (scenario.own_quorum(write).unwrap_or(then.w), scenario.own_quorum(read).unwrap_or(now.r));
-        let counts_copies = [then.write_quorum, now.read_quorum] == [QuorumScope::All; 2];
-        (is_missed && counts_copies && w + r <= scenario.structure.copies).then_some(FailedGuard::NoOverlap { w, r })
+    let read_invoked = invocation(read)?;
+    let mut earlier = evidence
+        .iter()
+        .filter(|record| record.seq < read_invoked.seq);
+    earlier.find_map(|ended| {
+        let Kind::Ended {
+            op: write,
+            outcome: Outcome::Written { version },
+        } = ended.kind
+        else {
+            return None;
+        };
+        let write_invoked = invocation(write)?;
+        let (_, written_key, _) = ctx.invoked_write(write_invoked.seq)?;
+        let is_missed = written_key == key && !covers(held.version, Some(version));
+        let at_write = scenario.settings_at(write_invoked.at);
+        let at_read = scenario.settings_at(read_invoked.at);
+        let w = scenario.own_quorum(write).unwrap_or(at_write.w);
+        let r = scenario.own_quorum(read).unwrap_or(at_read.r);
+        let count_all_copies =
+            [at_write.write_quorum, at_read.read_quorum] == [QuorumScope::All; 2];
+        let is_explained = is_missed && count_all_copies && w + r <= scenario.structure.copies;
+        is_explained.then_some(FailedGuard::NoOverlap { w, r })
     })
 }

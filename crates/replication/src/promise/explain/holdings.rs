@@ -1,68 +1,72 @@
-//! Finds out which disks held a write, and proves with few records that at least one did all the time.
+//! Finds the intervals in which disks held a write, and a short chain of them that proves that some disk held it all the time.
+//!
+//! Intervals are given by record numbers ([`Seq`]).
 
 use smallvec::SmallVec;
 
 use crate::facts::wiped;
 use crate::primitives::ids::NodeId;
-use crate::promise::Case;
-use crate::promise::explain::cause::Missing;
+use crate::promise::Context;
+use crate::promise::explain::missing::MissingWrite;
 use crate::trace::{Kind, Record, Seq};
 
-/// The time that a disk held a write, or one that supersedes it.
+/// An interval in which a disk held a write, or one that supersedes it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Holding {
     pub node: NodeId,
-    /// If it is a hint: the replica that the hint is for.
-    pub home: Option<NodeId>,
-    /// Whether the disk held the write itself.
-    pub is_itself: bool,
-    /// The first record that shows it.
+    /// If the disk held it as a hint: the replica that the hint is for.
+    pub hint_for: Option<NodeId>,
+    /// Whether the disk held the write itself, not one that supersedes it.
+    pub is_exact_write: bool,
+    /// The first record that shows the write on the disk.
     pub since: Seq,
-    /// Usually the same record. If the disk was replaced by a copy with the write, the replacement, because
-    /// both are one moment.
+    /// Usually `since`. If the disk was replaced by a copy with the write, the replacement, which is at the same moment.
     begins: Seq,
     /// The last record which shows that the disk no longer holds it. In between, it may have come back.
     pub until: Option<Seq>,
 }
 
-/// All such times for one replica, up to a last record. The search starts at `from` or, without that, at the
-/// write's invocation.
-pub(crate) fn of_node(
-    case: &Case<'_>,
+/// The intervals of one replica, up to the record `upto`. The search starts at `from`, or else at the write's invocation.
+pub(crate) fn holdings_on(
+    ctx: &Context<'_>,
     node: NodeId,
-    missing: Missing,
+    missing: MissingWrite,
     (from, upto): (Option<Seq>, Seq),
 ) -> SmallVec<Holding, 2> {
-    let from = from.or(case.index.invoked(missing.write)).unwrap_or(Seq(0));
-    let partition = case.scenario.partition_of(missing.key);
+    let from = from.or(ctx.index.invoked(missing.write)).unwrap_or(Seq(0));
+    let partition = ctx.scenario.partition_of(missing.key);
     let mut holdings: SmallVec<Holding, 2> = SmallVec::new();
     let mut restored: Option<&Record> = None;
-    for record in case.of_replica(node, partition, from, Seq(upto.0 + 1)) {
-        let (seq, is_itself) = (record.seq, is_of(missing, record));
+    for record in ctx.replica_records(node, partition, from, Seq(upto.0 + 1)) {
+        let (seq, is_exact_write) = (record.seq, is_about(missing, record));
         if let Kind::Restored { .. } = record.kind {
             restored = Some(record);
         }
-        let of_copy = restored.filter(|restored| restored.at == record.at);
-        let mut holds = |home: Option<NodeId>| {
-            let holding = holdings.iter_mut().find(|holding| holding.home == home);
+        let restored_now = restored.filter(|restored| restored.at == record.at);
+        let mut mark_held = |hint_for: Option<NodeId>| {
+            let holding = holdings
+                .iter_mut()
+                .find(|holding| holding.hint_for == hint_for);
             match holding {
                 Some(holding) => holding.until = None,
                 None => holdings.push(Holding {
                     node,
-                    home,
-                    is_itself,
+                    hint_for,
+                    is_exact_write,
                     since: seq,
-                    begins: of_copy.map_or(seq, |restored| restored.seq),
+                    begins: restored_now.map_or(seq, |restored| restored.seq),
                     until: None,
                 }),
             }
         };
         match record.kind {
-            Kind::HintKept { node: on, home, .. } if on == node && is_itself => holds(Some(home)),
-            _ if missing.is_held_after(record) == Some(true) => holds(None),
+            Kind::HintKept {
+                node: keeper, home, ..
+            } if keeper == node && is_exact_write => mark_held(Some(home)),
+            _ if missing.is_held_after(record) == Some(true) => mark_held(None),
             _ => {
                 for holding in &mut holdings {
-                    if holding.until.is_none() && holding.ends(missing, record) {
+                    if holding.until.is_none() && holding.is_ended_by(missing, record) {
                         holding.until = Some(seq);
                     }
                 }
@@ -73,7 +77,7 @@ pub(crate) fn of_node(
 }
 
 /// Whether a record is about this write, not about another one that replaced it.
-fn is_of(missing: Missing, record: &Record) -> bool {
+fn is_about(missing: MissingWrite, record: &Record) -> bool {
     match record.kind {
         Kind::Persisted { write, .. } => write == Some(missing.write),
         Kind::Stored { write, .. } | Kind::HintKept { write, .. } => write == missing.write,
@@ -82,15 +86,15 @@ fn is_of(missing: Missing, record: &Record) -> bool {
 }
 
 impl Holding {
-    /// Whether it ends with this record, which concerns its replica.
-    fn ends(&self, missing: Missing, record: &Record) -> bool {
-        match (record.kind, self.home) {
+    /// Whether the interval ends with this record, which concerns its replica.
+    fn is_ended_by(&self, missing: MissingWrite, record: &Record) -> bool {
+        match (record.kind, self.hint_for) {
             (
                 Kind::HintGone {
                     node, home, write, ..
                 },
-                Some(of),
-            ) => (node, home, write) == (self.node, of, missing.write),
+                Some(hint_for),
+            ) => (node, home, write) == (self.node, hint_for, missing.write),
             (_, Some(_)) => is_wipe(record),
             (_, None) => missing.is_held_after(record) == Some(false),
         }
@@ -102,97 +106,104 @@ fn is_wipe(record: &Record) -> bool {
     wiped(&record.kind).is_some()
 }
 
-/// The fewest such times that together cover a span without a gap. `first` is one of them. `last` is the node
-/// whose disk loses the write in the last record, if there is one.
-pub(crate) fn cover(
-    case: &Case<'_>,
-    missing: Missing,
+/// The fewest intervals that cover `span` without a gap, starting with `first` if given. `last_node` is the node whose disk
+/// loses the write at the end of the span, if there is one.
+pub(crate) fn covering_chain(
+    ctx: &Context<'_>,
+    missing: MissingWrite,
     span: (Seq, Seq),
     first: Option<Holding>,
-    last: Option<NodeId>,
+    last_node: Option<NodeId>,
 ) -> SmallVec<Holding, 2> {
     // With timestamps, a write that supersedes this one may have been made earlier. So if the first search
     // fails, the second looks at the whole run.
     let mut chain = [None, Some(Seq(0))]
         .into_iter()
-        .find_map(|since| cover_since(case, missing, since, span, first, last))
+        .find_map(|since| covering_chain_since(ctx, missing, since, span, first, last_node))
         .unwrap_or_default();
-    without_detours(case, &mut chain);
+    merge_wiped(ctx, &mut chain);
     chain
 }
 
-/// The same, but only with records from `since` on. `None` if they do not cover the span.
-pub(crate) fn cover_since(
-    case: &Case<'_>,
-    missing: Missing,
+/// Like [`covering_chain`], but only with records from `since` on. `None` if they do not cover the span.
+pub(crate) fn covering_chain_since(
+    ctx: &Context<'_>,
+    missing: MissingWrite,
     since: Option<Seq>,
     (from, upto): (Seq, Seq),
     first: Option<Holding>,
-    last: Option<NodeId>,
+    last_node: Option<NodeId>,
 ) -> Option<SmallVec<Holding, 2>> {
     // If the chain shows that a disk was wiped, only the records from there on can show that it holds the write.
-    let of_node = |node, chain: &[Holding]| {
-        let mut own = chain.iter().rev().filter(|holding| holding.node == node);
-        let wipe = own.find_map(|holding| wipe_at_end(case, holding));
+    let holdings_of = |node, chain: &[Holding]| {
+        let mut on_node = chain.iter().rev().filter(|holding| holding.node == node);
+        let wipe = on_node.find_map(|holding| wipe_at_end(ctx, holding));
         let from = wipe.map(|wipe| Seq(wipe.0 - 1)).or(since);
-        of_node(case, node, missing, (from, upto))
+        holdings_on(ctx, node, missing, (from, upto))
     };
     let mut chain: SmallVec<Holding, 2> = first.into_iter().collect();
-    let mut covered = first.map_or(from, |first| lasts(&first).max(from));
+    let mut covered = first.map_or(from, |first| end_of(&first).max(from));
     // Most often, the last disk alone held the write all the time.
-    let mut others = last.map_or_else(SmallVec::new, |last| of_node(last, &chain));
-    let mut are_all = false;
+    let mut candidates =
+        last_node.map_or_else(SmallVec::new, |last_node| holdings_of(last_node, &chain));
+    let mut has_all_nodes = false;
     while covered < upto {
         let mut longest = None;
-        for holding in others.iter().filter(|holding| holding.begins <= covered) {
-            if longest.is_none_or(|longest| lasts(longest) < lasts(holding)) {
+        for holding in candidates
+            .iter()
+            .filter(|holding| holding.begins <= covered)
+        {
+            if longest.is_none_or(|longest| end_of(longest) < end_of(holding)) {
                 longest = Some(holding);
             }
         }
-        let enough = if are_all { Seq(covered.0 + 1) } else { upto };
-        match longest.filter(|longest| lasts(longest) >= enough) {
+        let required_end = if has_all_nodes {
+            Seq(covered.0 + 1)
+        } else {
+            upto
+        };
+        match longest.filter(|longest| end_of(longest) >= required_end) {
             Some(longest) => {
-                covered = lasts(longest);
-                let (node, is_wiped) = (longest.node, wipe_at_end(case, longest).is_some());
+                covered = end_of(longest);
+                let (node, is_wiped) = (longest.node, wipe_at_end(ctx, longest).is_some());
                 chain.push(*longest);
                 if is_wiped && covered < upto {
-                    others.retain(|holding| holding.node != node);
-                    others.extend(of_node(node, &chain));
+                    candidates.retain(|holding| holding.node != node);
+                    candidates.extend(holdings_of(node, &chain));
                 }
             }
-            None if are_all => return None,
+            None if has_all_nodes => return None,
             None => {
-                let nodes = case.scenario.structure.replicas();
-                others = nodes.flat_map(|node| of_node(node, &chain)).collect();
-                are_all = true;
+                let nodes = ctx.scenario.structure.replicas();
+                candidates = nodes.flat_map(|node| holdings_of(node, &chain)).collect();
+                has_all_nodes = true;
             }
         }
     }
     Some(chain)
 }
 
-/// The record that ends it, if the disk loses everything there.
-fn wipe_at_end(case: &Case<'_>, holding: &Holding) -> Option<Seq> {
-    let is_one = |until: &Seq| case.record(*until).is_some_and(is_wipe);
-    holding.until.filter(is_one)
+/// The record that ends an interval, if the disk loses everything there.
+fn wipe_at_end(ctx: &Context<'_>, holding: &Holding) -> Option<Seq> {
+    let is_wiped = |until: &Seq| ctx.record(*until).is_some_and(is_wipe);
+    holding.until.filter(is_wiped)
 }
 
-/// When it ended, or the highest number if it has not.
-fn lasts(holding: &Holding) -> Seq {
+/// The end of an interval, or the highest record number if it is open.
+fn end_of(holding: &Holding) -> Seq {
     holding.until.unwrap_or(Seq(u32::MAX))
 }
 
-/// If a disk lost everything, it does not matter how it held the write. So several times on that disk become
-/// one.
-fn without_detours(case: &Case<'_>, chain: &mut SmallVec<Holding, 2>) {
-    let mut place = 0;
-    while place < chain.len() {
-        let node = chain[place].node;
-        let wiped = |other: &Holding| other.node == node && wipe_at_end(case, other).is_some();
-        if let Some(later) = chain.iter().rposition(wiped).filter(|later| *later > place) {
-            chain[place].until = chain[later].until;
-            chain.drain(place + 1..=later);
+/// Merges the intervals of a disk that is later wiped into one, because then it does not matter how the disk held the write.
+fn merge_wiped(ctx: &Context<'_>, chain: &mut SmallVec<Holding, 2>) {
+    let mut index = 0;
+    while index < chain.len() {
+        let node = chain[index].node;
+        let wiped = |other: &Holding| other.node == node && wipe_at_end(ctx, other).is_some();
+        if let Some(later) = chain.iter().rposition(wiped).filter(|later| *later > index) {
+            chain[index].until = chain[later].until;
+            chain.drain(index + 1..=later);
         }
-        place += 1;
+        index += 1;
     }
 }

@@ -1,22 +1,26 @@
-//! The fault that has kept a write from being sent to a replica. Without one, the write is only late.
+//! Finds the fault that kept a write from being sent to a replica. Without such a fault, the write is only late.
 
 use text::tr;
 
 use crate::primitives::ids::{NodeId, Version};
-use crate::promise::Case;
-use crate::promise::explain::cause::Missing;
+use crate::promise::Context;
+use crate::promise::explain::missing::MissingWrite;
 use crate::promise::explain::words;
 use crate::trace::Seq;
 
-/// A fault between a write and a replica.
+/// A fault that keeps a write from a replica. Each `Seq` is the number of a record that proves it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Obstacle {
     /// The replica was down when the write began.
     Down { crashed: Seq },
-    /// The replica still took itself for the leader, and its successor took the write.
-    Replaced { led: Seq, by: NodeId, promoted: Seq },
+    /// The replica still considered itself the leader, and its successor took the write.
+    Replaced {
+        old_promoted: Seq,
+        new_leader: NodeId,
+        promoted: Seq,
+    },
     /// The leader that took the write had already been replaced.
-    OldLeader { by: NodeId, promoted: Seq },
+    OldLeader { new_leader: NodeId, promoted: Seq },
     /// The link from the leader that took the write was cut.
     CutOff {
         from: NodeId,
@@ -26,74 +30,85 @@ pub(crate) enum Obstacle {
 }
 
 impl Obstacle {
-    /// What stood between a write, which was `invoked`, and `node` just before the record `before`.
-    pub(super) fn of(
-        case: &Case<'_>,
+    /// The fault that kept a write, which began at the record `invoked`, from `node` just before the record `before`.
+    pub(super) fn find(
+        ctx: &Context<'_>,
         node: NodeId,
-        missing: Missing,
+        missing: MissingWrite,
         invoked: Seq,
         before: Seq,
     ) -> Option<Self> {
-        if let Some(crashed) = case.down_since(node, invoked.min(before)) {
+        if let Some(crashed) = ctx.down_since(node, invoked.min(before)) {
             return Some(Obstacle::Down { crashed });
         }
         let Version::Log(position) = missing.version else {
             return None;
         };
-        let partition = case.scenario.partition_of(missing.key);
-        let leader = case
+        let partition = ctx.scenario.partition_of(missing.key);
+        let leader = ctx
             .index
             .promotion(partition, position.epoch)
             .filter(|leader| leader.node != node && leader.seq < before)?;
         let promoted = leader.seq;
-        match case.leads_since(node, partition, before) {
+        match ctx.active_promotion(node, partition, before) {
             Some(old) if old.epoch < leader.epoch => Some(Obstacle::Replaced {
-                led: old.seq,
-                by: leader.node,
+                old_promoted: old.seq,
+                new_leader: leader.node,
                 promoted,
             }),
             _ => Some(Obstacle::CutOff {
                 from: leader.node,
                 promoted,
-                cut: case.cut_since([leader.node, node], before)?,
+                cut: ctx.cut_since([leader.node, node], before)?,
             }),
         }
     }
 
-    /// The records that prove it.
+    /// The records that prove the obstacle.
     pub(super) fn evidence(self) -> [Option<Seq>; 2] {
         match self {
             Obstacle::Down { crashed: seq } | Obstacle::OldLeader { promoted: seq, .. } => {
                 [Some(seq), None]
             }
-            Obstacle::Replaced { led, promoted, .. } => [Some(led), Some(promoted)],
+            Obstacle::Replaced {
+                old_promoted,
+                promoted,
+                ..
+            } => [Some(old_promoted), Some(promoted)],
             Obstacle::CutOff { promoted, cut, .. } => [Some(promoted), Some(cut)],
         }
     }
 
-    /// As a clause, without a full stop.
-    pub(super) fn clause(self, case: &Case<'_>, node: NodeId, missing: Missing) -> String {
-        let names = case.names();
-        let (write, replica) = (words::chip(missing.write), names.node(node));
-        let moment = |seq| words::moment(case.at(seq));
+    /// Describes the obstacle in a clause, without a full stop.
+    pub(super) fn clause(self, ctx: &Context<'_>, node: NodeId, missing: MissingWrite) -> String {
+        let names = ctx.names();
+        let (write, replica) = (words::write_label(missing.write), names.node(node));
+        let time_of = |seq| words::time(ctx.time_of(seq));
         match self {
             Obstacle::Down { crashed } => tr!(
                 "{replica} had crashed at {when}, and was down when {write} was written",
-                when = moment(crashed)
+                when = time_of(crashed)
             ),
-            Obstacle::Replaced { by, promoted, .. } => tr!(
+            Obstacle::Replaced {
+                new_leader,
+                promoted,
+                ..
+            } => tr!(
                 "{replica} still acted as the leader, although {leader} had replaced it at {when}",
-                when = moment(promoted),
-                leader = names.node(by)
+                when = time_of(promoted),
+                leader = names.node(new_leader)
             ),
-            Obstacle::OldLeader { by, promoted } => tr!(
+            Obstacle::OldLeader {
+                new_leader,
+                promoted,
+            } => tr!(
                 "{write} had gone to the old leader, although {leader} had replaced it at {when}",
-                when = moment(promoted),
-                leader = names.node(by)
+                when = time_of(promoted),
+                leader = names.node(new_leader)
             ),
             Obstacle::CutOff { from, cut, .. } => tr!(
                 "{replica} had been cut off from {leader} since {when}",
-                when = moment(cut),
+                when = time_of(cut),
                 leader = names.node(from)
             ),
         }

@@ -1,7 +1,7 @@
-//! Words for the sentences of violations.
+//! Text fragments for the sentences of violations: writes, values, times, and the punctuation that joins clauses.
 //!
-//! What is the same in every language is returned as something that can be displayed, not as a `String`: a run may have
-//! ten thousand sentences.
+//! `tr!` translates and formats. Text that needs no translation is returned as `impl Display`, not as a `String`, because a
+//! run may have ten thousand sentences.
 
 use std::fmt::{Display, from_fn};
 
@@ -10,63 +10,73 @@ use text::tr;
 
 use crate::primitives::ids::{Change, Function, Held, KeyId, NodeId, Value, WriteId};
 use crate::primitives::time::SimTime;
-use crate::promise::Case;
+use crate::promise::explain::context::{ClockSkew, Context};
 use crate::scenario::Names;
 use crate::trace::{Kind, Record, Seq};
 
-/// A time in a violation's sentence: "256 ms", "1.446 s".
-pub fn span(us: u64) -> impl std::fmt::Display {
+/// A duration: "256 ms", "1.446 s".
+pub(crate) fn duration(us: u64) -> impl Display {
     text::time::moment(us)
 }
 
 /// "A", "A and B", "A, B and C".
-pub fn listed<T: AsRef<str>>(items: &[T]) -> String {
+pub(crate) fn listed<T: AsRef<str>>(items: &[T]) -> String {
     text::language::listed(items)
 }
 
-/// A moment of the run, as the span from its start.
-pub(crate) fn moment(at: SimTime) -> impl Display {
-    span(at.0)
+/// A point in time, as the duration since the start of the run.
+pub(crate) fn time(at: SimTime) -> impl Display {
+    duration(at.0)
 }
 
-/// The number on a write's chip.
-pub(crate) fn chip(write: WriteId) -> impl Display {
+/// The number of a write: "#2".
+pub(crate) fn write_label(write: WriteId) -> impl Display {
     from_fn(move |f| write!(f, "#{}", write.0))
 }
 
 /// A write: "balance = 40 (#2)", "balance + 5 (#3)".
 pub(crate) fn write(names: &Names, write: WriteId, key: KeyId, change: Change) -> String {
-    let (key, number) = (names.key(key), chip(write));
+    let (key, number) = (names.key(key), write_label(write));
     let set = |value: &dyn Display| tr!("{key} = {value} ({number})");
     let plus = |value: &dyn Display| tr!("{key} + {value} ({number})");
     let minus = |value: &dyn Display| tr!("{key} − {value} ({number})");
     match change {
         Change::Set(new) => set(&value(names, new)),
-        Change::Add(by) if by < 0 => minus(&by.unsigned_abs()),
-        Change::Add(by) => plus(&by),
+        Change::Add(amount) if amount < 0 => minus(&amount.unsigned_abs()),
+        Change::Add(amount) => plus(&amount),
         Change::Insert(item) => plus(&name(&names.items[usize::from(item.0)])),
         Change::Remove(item) => minus(&name(&names.items[usize::from(item.0)])),
         Change::Call(function) => set(&call(function)),
     }
 }
 
+impl Context<'_> {
+    /// Describes a write as [`write()`] does. If the trace lacks its invocation, only by its number.
+    pub(crate) fn describe_write(&self, write: WriteId, invoked: Seq) -> String {
+        match self.invoked_write(invoked) {
+            Some((write, key, change)) => self::write(self.names(), write, key, change),
+            None => write_label(write).to_string(),
+        }
+    }
+}
+
 /// What a read showed: "100 (#1)", or "nothing".
-pub(crate) fn shown(names: &Names, held: Held) -> String {
+pub(crate) fn held_value(names: &Names, held: Held) -> String {
     let value = value(names, held.value);
     match held.write {
         Some(write) if held.value != Value::Absent => {
-            tr!("{value} ({number})", number = chip(write))
+            tr!("{value} ({number})", number = write_label(write))
         }
         _ => value.to_string(),
     }
 }
 
 /// What a read showed of a key, and which replica had answered: "balance = 20 (#2), from F1".
-pub(crate) fn shown_from(names: &Names, key: KeyId, held: Held, from: NodeId) -> String {
+pub(crate) fn value_from_replica(names: &Names, key: KeyId, held: Held, from: NodeId) -> String {
     tr!(
         "{key} = {value}, from {replica}",
         key = names.key(key),
-        value = shown(names, held),
+        value = held_value(names, held),
         replica = names.node(from)
     )
 }
@@ -74,9 +84,9 @@ pub(crate) fn shown_from(names: &Names, key: KeyId, held: Held, from: NodeId) ->
 /// A replaced disk, without a full stop: "A’s disk had been replaced at 5.000 s by older data, of 2.000 s".
 /// Or a crash that lost what the disk had not flushed: "A had crashed at 5.000 s, and had last flushed its
 /// disk at 4.000 s".
-pub(crate) fn restored(case: &Case<'_>, restored: Seq) -> String {
-    let record = case.record(restored).copied();
-    let names = case.names();
+pub(crate) fn restored_disk(ctx: &Context<'_>, restored: Seq) -> String {
+    let record = ctx.record(restored).copied();
+    let names = ctx.names();
     match record {
         Some(Record {
             at,
@@ -87,8 +97,8 @@ pub(crate) fn restored(case: &Case<'_>, restored: Seq) -> String {
             tr!(
                 "{replica} had crashed at {time}, and had last flushed its disk at {flush_time}",
                 replica = names.node(node),
-                time = moment(at),
-                flush_time = moment(as_of)
+                time = time(at),
+                flush_time = time(as_of)
             )
         }
         Some(Record {
@@ -99,8 +109,8 @@ pub(crate) fn restored(case: &Case<'_>, restored: Seq) -> String {
             let node = names.node(node);
             tr!(
                 "{node}’s disk had been replaced at {time} by older data, of {data_time}",
-                time = moment(at),
-                data_time = moment(as_of)
+                time = time(at),
+                data_time = time(as_of)
             )
         }
         _ => String::new(),
@@ -108,17 +118,17 @@ pub(crate) fn restored(case: &Case<'_>, restored: Seq) -> String {
 }
 
 /// What a read returned for a key, including siblings: "100 (#1)", "100 (#1) and 200 (#2)".
-pub(crate) fn all_shown(names: &Names, held: impl Iterator<Item = Held>) -> String {
-    let all: Vec<String> = held.map(|held| shown(names, held)).collect();
-    listed(&all)
+pub(crate) fn held_values(names: &Names, held: impl Iterator<Item = Held>) -> String {
+    let values: Vec<String> = held.map(|held| held_value(names, held)).collect();
+    listed(&values)
 }
 
-/// A clause, and words that go on with it after a space.
+/// Joins two parts of a clause with a space.
 pub(crate) fn continued(start: &str, rest: &str) -> String {
     tr!(context: "two parts of one clause", "{start} {rest}")
 }
 
-/// A clause, and words that begin with their own punctuation.
+/// Appends text that begins with its own punctuation.
 pub(crate) fn appended(clause: &str, rest: &str) -> String {
     tr!("{clause}{rest}")
 }
@@ -133,12 +143,12 @@ pub(crate) fn with_cause(clause: &str, cause: &str) -> String {
     tr!("{clause}: {cause}")
 }
 
-/// The cause as the end of a sentence, with a colon before it. Empty if there is none.
+/// The cause with a colon before it, to end a sentence. Empty if there is none.
 pub(crate) fn cause_at_end(cause: Option<String>) -> String {
     cause.map_or_else(String::new, |cause| tr!(": {cause}"))
 }
 
-/// A clause as a sentence.
+/// Turns a clause into a sentence.
 pub(crate) fn full_stop(clause: &str) -> String {
     tr!("{clause}.")
 }
@@ -150,12 +160,13 @@ pub(crate) fn with_comma(clause: &str) -> String {
 
 /// A sentence that says when something happened.
 pub(crate) fn happened_at(clause: &str, at: SimTime) -> String {
-    tr!(context: "what happened, and when", "{clause} at {time}.", time = moment(at))
+    tr!(context: "what happened, and when", "{clause} at {time}.", time = time(at))
 }
 
 /// A sentence about the wrong clock that stamped a write.
-pub(crate) fn wrong_clock(replica: &str, write: WriteId, by_us: i64) -> String {
-    let duration = span(by_us.unsigned_abs());
+pub(crate) fn wrong_clock(names: &Names, write: WriteId, skew: ClockSkew) -> String {
+    let (replica, by_us) = (names.node(skew.node), skew.by_us);
+    let duration = self::duration(by_us.unsigned_abs());
     let behind_or_ahead = if by_us < 0 {
         tr!(context: "how wrong a clock is", "{duration} behind")
     } else {
@@ -163,7 +174,7 @@ pub(crate) fn wrong_clock(replica: &str, write: WriteId, by_us: i64) -> String {
     };
     tr!(
         "The clock of {replica}, which stamped {write}, was {behind_or_ahead}.",
-        write = chip(write)
+        write = write_label(write)
     )
 }
 
@@ -177,7 +188,7 @@ pub fn call(function: Function) -> &'static str {
     }
 }
 
-/// The value in words, like [`Names::value`].
+/// Formats a value, like [`Names::value`].
 fn value(names: &Names, value: Value) -> impl Display {
     from_fn(move |f| match value {
         Value::Number(number) => write!(f, "{number}"),

@@ -1,4 +1,4 @@
-//! At most once: a write that a client has sent again stands in a log only once.
+//! At most once: a write that a client has sent again is in a log only once.
 //!
 //! A request is a write and its retries. The promise is broken when a leader appends one of them to a log that already has
 //! another. A leader's log is what it has appended, after the log that it was promoted with.
@@ -6,44 +6,46 @@
 //! The monitor groups writes into requests on `Invoked`: a write is a retry if it repeats the client's last request, which
 //! has had an unknown outcome and no acknowledgement. For each partition and epoch it keeps the position that the leader was
 //! `Promoted` with, and the writes that it has `Appended`. When a write is first appended, the monitor follows the promotions
-//! back to the epoch of each other try of the request. It reports a violation if that try is still in the log.
+//! back to the epoch of each other attempt of the request. It reports a violation if that one is still in the log.
 
 use text::{msg, tr};
 
 use crate::primitives::ids::{Change, KeyId, OpId, PartitionId, Position, WriteId};
 use crate::primitives::ordered::Ordered;
 use crate::promise::declaration::{Declaration, Declared, GlossaryEntry};
-use crate::promise::explain::evidence::in_order;
-use crate::promise::explain::words;
-use crate::promise::{Case, Monitor, Promise, RecordFilter, Violation};
+use crate::promise::explain::{sorted_unique, words};
+use crate::promise::{Context, Monitor, Promise, RecordFilter, Violation};
 use crate::scenario::{ProtocolKind, Scenario};
 use crate::trace::{Action, Kind, Outcome, Record, Seq};
 
 /// The requests with their retries, and what the leader of each epoch has in its log.
 #[derive(Clone, Debug)]
 pub(crate) struct AtMostOnce {
-    one_leads: bool,
+    is_single_leader: bool,
     requests: Vec<Request>,
+    /// The index in `requests` of each write.
     request_of: Ordered<WriteId, usize>,
-    /// By client: its last request, until it hears "done".
-    open: Vec<Option<usize>>,
+    /// By client: the index of its last request, until that is acknowledged.
+    last_request: Vec<Option<usize>>,
     epochs: Ordered<(PartitionId, u32), Epoch>,
-    checked: u32,
+    times_tested: u32,
 }
 
+/// A write and its retries.
 #[derive(Clone, Debug)]
 struct Request {
-    does: (KeyId, Change),
-    tries: Vec<Try>,
+    effect: (KeyId, Change),
+    attempts: Vec<Attempt>,
 }
 
 #[derive(Clone, Copy, Debug)]
-struct Try {
+struct Attempt {
     op: OpId,
     write: WriteId,
     invoked: Seq,
+    /// The record in which the client gave up waiting for an answer.
     gave_up: Option<Seq>,
-    /// Where a leader has put it, and the record of that.
+    /// Where a leader has appended the write, and the record of that.
     appended: Option<(Position, Seq)>,
 }
 
@@ -56,67 +58,71 @@ struct Epoch {
     writes: Vec<(u32, WriteId)>,
 }
 
-/// Two tries of one request are in one log.
+/// Two attempts of one request are in one log.
 #[derive(Clone, Debug)]
 pub(crate) struct Finding {
     /// In the order in which they were sent.
-    tries: [Try; 2],
-    /// The promotions that carried the one to the leader of the other.
+    attempts: [Attempt; 2],
+    /// The promotions by which the attempt that was appended first reached the leader of the other.
     promotions: Vec<Seq>,
     at: Seq,
 }
 
 impl AtMostOnce {
-    /// A monitor that has seen nothing yet.
     pub fn new(scenario: &Scenario) -> Self {
         AtMostOnce {
-            one_leads: scenario.structure.kind == ProtocolKind::SingleLeader,
+            is_single_leader: scenario.structure.kind == ProtocolKind::SingleLeader,
             requests: Vec::new(),
             request_of: Ordered::default(),
-            open: vec![None; scenario.clients.len()],
+            last_request: vec![None; scenario.clients.len()],
             epochs: Ordered::default(),
-            checked: 0,
+            times_tested: 0,
         }
     }
 
-    fn send(&mut self, does: (KeyId, Change), sent: Try) {
-        let open = &mut self.open[usize::from(sent.op.client.0)];
-        let again = open.filter(|number| {
-            let request = &self.requests[*number];
-            request.does == does && request.tries.iter().any(|it| it.gave_up.is_some())
+    /// Adds an attempt to the client's last request if it retries that, and otherwise to a new request.
+    fn on_invoked(&mut self, effect: (KeyId, Change), attempt: Attempt) {
+        let last_request = &mut self.last_request[usize::from(attempt.op.client.0)];
+        let retried = last_request.filter(|index| {
+            let request = &self.requests[*index];
+            request.effect == effect
+                && request
+                    .attempts
+                    .iter()
+                    .any(|earlier| earlier.gave_up.is_some())
         });
-        self.checked += u32::from(again.is_some());
-        let number = again.unwrap_or_else(|| {
-            let tries = Vec::new();
-            self.requests.push(Request { does, tries });
+        self.times_tested += u32::from(retried.is_some());
+        let index = retried.unwrap_or_else(|| {
+            let attempts = Vec::new();
+            self.requests.push(Request { effect, attempts });
             self.requests.len() - 1
         });
-        *open = Some(number);
-        self.requests[number].tries.push(sent);
-        self.request_of.insert(sent.write, number);
+        *last_request = Some(index);
+        self.requests[index].attempts.push(attempt);
+        self.request_of.insert(attempt.write, index);
     }
 
-    fn end(&mut self, op: OpId, outcome: Outcome, seq: Seq) {
-        let open = &mut self.open[usize::from(op.client.0)];
-        let last = open.and_then(|number| self.requests[number].tries.last_mut());
+    fn on_ended(&mut self, op: OpId, outcome: Outcome, seq: Seq) {
+        let last_request = &mut self.last_request[usize::from(op.client.0)];
+        let last = last_request.and_then(|index| self.requests[index].attempts.last_mut());
         match (last.filter(|last| last.op == op), outcome) {
             (Some(last), Outcome::Unknown) => last.gave_up = Some(seq),
-            (Some(_), Outcome::Written { .. }) => *open = None,
+            (Some(_), Outcome::Written { .. }) => *last_request = None,
             _ => {}
         }
     }
 
-    /// Only the first record of a write counts: that is its leader's.
-    fn append(
+    /// Handles an appended write. Only its first `Appended` record counts, which is the leader's.
+    fn on_appended(
         &mut self,
         partition: PartitionId,
         position: Position,
         write: WriteId,
         at: Seq,
     ) -> Option<Finding> {
-        let number = *self.request_of.get(write)?;
-        let mut tries = self.requests[number].tries.iter_mut();
-        let new = tries.find(|it| it.write == write && it.appended.is_none())?;
+        let request = *self.request_of.get(write)?;
+        let mut attempts = self.requests[request].attempts.iter_mut();
+        let new = attempts.find(|attempt| attempt.write == write && attempt.appended.is_none())?;
         new.appended = Some((position, at));
         let new = *new;
         let epoch = self
@@ -128,25 +134,31 @@ impl AtMostOnce {
             .partition_point(|(index, _)| *index < position.index);
         epoch.writes.truncate(kept);
         epoch.writes.push((position.index, write));
-        let others = self.requests[number].tries.iter();
+        let others = self.requests[request].attempts.iter();
         others.filter(|old| old.write != write).find_map(|old| {
-            let tries = if old.invoked < new.invoked {
+            let attempts = if old.invoked < new.invoked {
                 [*old, new]
             } else {
                 [new, *old]
             };
-            tries[0].gave_up?;
-            let promotions = self.carried(partition, old, position)?;
+            // The later attempt is a retry only of one that the client gave up.
+            attempts[0].gave_up?;
+            let promotions = self.promotions_since(partition, old, position)?;
             Some(Finding {
-                tries,
+                attempts,
                 promotions,
                 at,
             })
         })
     }
 
-    /// If the log that ends at `last` has this try: the promotions since it was appended.
-    fn carried(&self, partition: PartitionId, old: &Try, mut last: Position) -> Option<Vec<Seq>> {
+    /// If the log that ends at `last` has the attempt `old`: the promotions since that was appended.
+    fn promotions_since(
+        &self,
+        partition: PartitionId,
+        old: &Attempt,
+        mut last: Position,
+    ) -> Option<Vec<Seq>> {
         let (position, _) = old.appended?;
         let mut promotions = Vec::new();
         while last.epoch > position.epoch {
@@ -155,33 +167,35 @@ impl AtMostOnce {
             last = Some(before).filter(|before| before.epoch < last.epoch)?;
         }
         let writes = &self.epochs.get((partition, last.epoch))?.writes;
-        let is_there = writes.binary_search(&(position.index, old.write)).is_ok();
-        (is_there && position.index <= last.index).then_some(promotions)
+        let was_appended = writes.binary_search(&(position.index, old.write)).is_ok();
+        (was_appended && position.index <= last.index).then_some(promotions)
     }
 }
 
 impl Monitor for AtMostOnce {
     type Finding = Finding;
-    const HEARS: RecordFilter = RecordFilter::CLIENTS.and(RecordFilter::DISKS);
+    const FILTER: RecordFilter = RecordFilter::CLIENTS.union(RecordFilter::DISKS);
 
-    fn observe(&mut self, what: &[Record], found: &mut Vec<Finding>) {
-        let seq = what[0].seq;
-        match what[0].kind {
-            _ if !self.one_leads => {}
+    fn observe(&mut self, records: &[Record], findings: &mut Vec<Finding>) {
+        if !self.is_single_leader {
+            return;
+        }
+        let seq = records[0].seq;
+        match records[0].kind {
             Kind::Invoked {
                 op,
                 action: Action::Write { write, key, change },
             } => {
-                let sent = Try {
+                let attempt = Attempt {
                     op,
                     write,
                     invoked: seq,
                     gave_up: None,
                     appended: None,
                 };
-                self.send((key, change), sent);
+                self.on_invoked((key, change), attempt);
             }
-            Kind::Ended { op, outcome } => self.end(op, outcome, seq),
+            Kind::Ended { op, outcome } => self.on_ended(op, outcome, seq),
             Kind::Promoted {
                 partition,
                 epoch,
@@ -198,42 +212,47 @@ impl Monitor for AtMostOnce {
                 write: Some(write),
                 ..
             } => {
-                found.extend(self.append(partition, position, write, seq));
+                findings.extend(self.on_appended(partition, position, write, seq));
             }
             _ => {}
         }
     }
 
-    fn checked(&self) -> u32 {
-        self.checked
+    fn times_tested(&self) -> u32 {
+        self.times_tested
     }
 
     fn writes(finding: &Finding) -> Vec<WriteId> {
-        finding.tries.map(|sent| sent.write).to_vec()
+        finding.attempts.map(|attempt| attempt.write).to_vec()
     }
 
-    fn explain(&self, finding: &Finding, case: &Case<'_>) -> Violation {
-        let [first, again] = finding.tries;
+    fn explain(&self, finding: &Finding, ctx: &Context<'_>) -> Violation {
+        let [first, retry] = finding.attempts;
         let mut evidence = finding.promotions.clone();
-        evidence.extend([first.invoked, again.invoked]);
+        evidence.extend([first.invoked, retry.invoked]);
         evidence.extend(first.gave_up);
-        evidence.extend(finding.tries.iter().filter_map(|it| Some(it.appended?.1)));
-        let who = case.names().client(first.op.client);
-        let leader = match case.record(finding.at).map(|record| record.kind) {
-            Some(Kind::Appended { node, .. }) => case.names().node(node),
+        evidence.extend(
+            finding
+                .attempts
+                .iter()
+                .filter_map(|attempt| Some(attempt.appended?.1)),
+        );
+        let who = ctx.names().client(first.op.client);
+        let leader = match ctx.kind(finding.at) {
+            Some(Kind::Appended { node, .. }) => ctx.names().node(node),
             _ => tr!("the leader"),
         };
         Violation::new(
             Promise::AtMostOnce,
             finding.at,
-            in_order(evidence),
+            sorted_unique(evidence),
             tr!("{who}’s change was done twice"),
             tr!(
                 "{who} wrote {write}, got no answer, and sent it again as {second_write} at {time}. At {later_time} {leader} had both in its log.",
-                write = case.write_in_words(first.write, first.invoked),
-                second_write = words::chip(again.write),
-                time = words::moment(case.at(again.invoked)),
-                later_time = words::moment(case.at(finding.at))
+                write = ctx.describe_write(first.write, first.invoked),
+                second_write = words::write_label(retry.write),
+                time = words::time(ctx.time_of(retry.invoked)),
+                later_time = words::time(ctx.time_of(finding.at))
             ),
         )
     }

@@ -1,10 +1,8 @@
 //! Consistent prefix: if a view shows a write, it misses no write that happened before it.
 //!
-//! A view is one read of several keys. It breaks the promise if it shows a write, but for another of its keys
-//! something older than a write that happened before the first one. A write happened before another if the
-//! other's session had been told "done" for it, or had seen it, before it made the other write. The same
-//! holds for everything that happened before what the session had seen. This is session order, reads-from
-//! and hand-overs, never real time.
+//! A view is one read of several keys. It breaks the promise if it shows a write B, but for another of its keys something older
+//! than a write A that happened before B. A happened before B if B's session had got the acknowledgement of A, or had seen A,
+//! before it made B. The relation is transitive. It comes from session order, reads-from and hand-overs, never from real time.
 //!
 //! `happens_before.rs` defines it exactly, also for writes whose outcome is unknown.
 //!
@@ -16,7 +14,7 @@
 //! none of the siblings that it shows covers it. For a merged value, only the write that names it counts as
 //! shown. So every reported violation is real, but some go unseen.
 //!
-//! The monitor keeps the dependencies of each write in `Past`: for each key, the newest writes that its session knew of. It
+//! The monitor keeps the dependencies of each write in `CausalPast`: for each key, the newest writes that its session knew of. It
 //! also keeps what each open view has shown. On `Saw` it compares the new key with each key shown before, in both directions.
 //! It reports a violation if a write shown for one key has a dependency on the other key that the view misses, or if the view
 //! shows only a value that the writer knew to be overwritten.
@@ -33,14 +31,14 @@ use crate::promise::declaration::{
     Declaration, Declared, EFFECT_BEFORE_CAUSE, GlossaryEntry, SearchNeeds, SystemClass,
     WRONG_ANSWER,
 };
-use crate::promise::explain::answer::Lacking;
-use crate::promise::explain::cause::{Missing, Since};
-use crate::promise::explain::evidence::in_order;
-use crate::promise::explain::words;
-use crate::promise::happens_before::{Known, Past, Step};
-use crate::promise::read_value::{self, Shown};
+use crate::promise::explain::cause::RelativeTo;
+use crate::promise::explain::missing::MissingWrite;
+use crate::promise::explain::stale_read::StaleReplicas;
+use crate::promise::explain::{sorted_unique, words};
+use crate::promise::happens_before::{CausalPast, CausalStep, KnownWrite};
+use crate::promise::read_value::{self, SawRange};
 use crate::promise::sessions::Sessions;
-use crate::promise::{Case, Monitor, Promise, RecordFilter, Violation};
+use crate::promise::{Context, Monitor, Promise, RecordFilter, Violation};
 use crate::scenario::Scenario;
 use crate::trace::{Action, Kind, Outcome, Record, Seq};
 
@@ -48,171 +46,187 @@ use crate::trace::{Action, Kind, Outcome, Record, Seq};
 #[derive(Debug)]
 pub(crate) struct ConsistentPrefix {
     sessions: Sessions,
-    past: Past,
+    past: CausalPast,
     /// By client: what its open read has shown so far.
     views: Vec<View>,
-    checked: u32,
+    times_tested: u32,
 }
 
-clone_in_place!(ConsistentPrefix: sessions, past, views, checked);
+clone_in_place!(ConsistentPrefix: sessions, past, views, times_tested);
 
-/// What a view has shown so far.
+/// What a view (one read of several keys) has shown so far.
 #[derive(Clone, Debug, Default)]
 struct View {
-    keys: Vec<ShownKey>,
-    /// Their values, one key after another.
-    held: Vec<Held>,
-    tested: bool,
-    broken: bool,
+    keys: Vec<ViewKey>,
+    /// The values of these keys, one key after another.
+    values: Vec<Held>,
+    is_tested: bool,
+    is_broken: bool,
 }
 
 /// A key in a view.
 #[derive(Clone, Copy, Debug)]
-struct ShownKey {
+struct ViewKey {
     key: KeyId,
-    shown: Shown,
-    /// The index of its first value in `View::held`, and the number of its values.
-    held: (usize, usize),
+    shown: SawRange,
+    /// The index of its first value in `View::values`, and the number of its values.
+    value_range: (usize, usize),
 }
 
 /// A view that shows a write, but not what happened before it.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Finding {
-    view: Seq,
+    /// The invocation of the read.
+    invoked: Seq,
     at: Seq,
-    /// The write, as the view shows it.
+    /// The write whose dependency is missing.
     later: WriteId,
-    later_shown: Shown,
-    /// The other key, as the view shows it.
-    stale_shown: Shown,
-    /// The write that it should have shown, or a newer one. `None` if it shows a value that the store counts as
-    /// newer, although a later write had replaced it.
-    earlier: Option<Missing>,
+    /// The records that show `later`.
+    later_shown: SawRange,
+    /// The records of the other key, which is too old.
+    stale_shown: SawRange,
+    /// The write that the other key misses. `None` if the key shows a value that the store counts as newer, although a later
+    /// write had replaced it.
+    earlier: Option<MissingWrite>,
     /// How the session of the later write knew of the earlier one.
-    knew: Known,
+    dependency: KnownWrite,
 }
 
 impl ConsistentPrefix {
-    /// A monitor that has seen nothing yet.
     pub fn new(scenario: &Scenario) -> Self {
         ConsistentPrefix {
             sessions: Sessions::new(scenario.clients.len()),
-            past: Past::new(scenario),
+            past: CausalPast::new(scenario),
             views: vec![View::default(); scenario.clients.len()],
-            checked: 0,
+            times_tested: 0,
         }
     }
 
-    /// A view shows one more key. Tests it against the keys that are already shown, in both directions.
-    fn show(&mut self, client: usize, view: Seq, saws: &[Record], found: &mut Vec<Finding>) {
-        let Kind::Saw { key, .. } = saws[0].kind else {
+    /// Adds a key to a view, and checks it against the keys that are already shown, in both directions.
+    fn check_key(
+        &mut self,
+        client: usize,
+        invoked: Seq,
+        saw_records: &[Record],
+        findings: &mut Vec<Finding>,
+    ) {
+        let Kind::Saw { key, .. } = saw_records[0].kind else {
             return;
         };
-        let state = &mut self.views[client];
-        let held = (state.held.len(), saws.len());
-        state.held.extend(read_value::held(saws));
-        let now = ShownKey {
+        let view = &mut self.views[client];
+        let value_range = (view.values.len(), saw_records.len());
+        view.values.extend(read_value::held(saw_records));
+        let new_key = ViewKey {
             key,
-            shown: Shown::of(saws),
-            held,
+            shown: SawRange::new(saw_records),
+            value_range,
         };
-        let mut tested = false;
-        let mut broken = None;
+        let mut is_tested = false;
+        let mut first_finding = None;
         for other in &self.views[client].keys {
-            for (later, stale) in [(now, *other), (*other, now)] {
+            for (later, stale) in [(new_key, *other), (*other, new_key)] {
                 for write in self
-                    .held(client, later)
+                    .values_of(client, later)
                     .iter()
                     .filter_map(|held| held.write)
                 {
-                    let before = self.past.before(write, stale.key);
-                    tested |= before.is_some();
-                    if broken.is_none()
-                        && let Some((knew, earlier)) = self.lacked(client, stale, before)
+                    let dependencies = self.past.dependency(write, stale.key);
+                    is_tested |= dependencies.is_some();
+                    if first_finding.is_none()
+                        && let Some((dependency, earlier)) =
+                            self.missed_dependency(client, stale, dependencies)
                     {
-                        broken = Some(Finding {
-                            view,
-                            at: now.shown.last,
+                        first_finding = Some(Finding {
+                            invoked,
+                            at: new_key.shown.last,
                             later: write,
                             later_shown: later.shown,
                             stale_shown: stale.shown,
                             earlier,
-                            knew,
+                            dependency,
                         });
                     }
                 }
             }
         }
-        let state = &mut self.views[client];
-        state.keys.push(now);
-        self.checked += u32::from(tested && !state.tested);
-        state.tested |= tested;
-        if let Some(finding) = broken
-            && !state.broken
+        let view = &mut self.views[client];
+        view.keys.push(new_key);
+        self.times_tested += u32::from(is_tested && !view.is_tested);
+        view.is_tested |= is_tested;
+        if let Some(finding) = first_finding
+            && !view.is_broken
         {
-            state.broken = true;
-            found.push(finding);
+            view.is_broken = true;
+            findings.push(finding);
         }
     }
 
     /// The values that a view shows for a key.
-    fn held(&self, client: usize, shown: ShownKey) -> &[Held] {
-        let (start, count) = shown.held;
-        &self.views[client].held[start..start + count]
+    fn values_of(&self, client: usize, shown: ViewKey) -> &[Held] {
+        let (start, count) = shown.value_range;
+        &self.views[client].values[start..start + count]
     }
 
-    /// The first of these writes that the view misses for a key. `None` instead of a write if the view shows
-    /// a value that came before one of them, but that the store counts as newer.
-    fn lacked(
+    /// The first of these dependencies that the view misses for a key. The [`MissingWrite`] is `None` if the view shows the
+    /// dependency, but a later write that the store counts as older had replaced it.
+    fn missed_dependency(
         &self,
         client: usize,
-        stale: ShownKey,
-        before: Option<Known>,
-    ) -> Option<(Known, Option<Missing>)> {
-        let shown = self.held(client, stale);
-        let lacked = self.past.lacked(before, stale.key, |version| {
-            shown.iter().any(|held| covers(held.version, Some(version)))
-        });
-        if let Some((known, missing)) = lacked {
+        stale: ViewKey,
+        dependencies: Option<KnownWrite>,
+    ) -> Option<(KnownWrite, Option<MissingWrite>)> {
+        let shown = self.values_of(client, stale);
+        let missed = self
+            .past
+            .first_uncovered(dependencies, stale.key, |version| {
+                shown.iter().any(|held| covers(held.version, Some(version)))
+            });
+        if let Some((known, missing)) = missed {
             return Some((known, Some(missing)));
         }
-        let overtaken = before.filter(|known| {
+        let overwritten = dependencies.filter(|known| {
             let is_shown = |held: &Held| held.write == Some(known.write);
-            self.past.is_overtaken(*known) && shown.iter().all(is_shown)
+            self.past.has_successor(*known) && shown.iter().all(is_shown)
         });
-        overtaken.map(|known| (known, None))
+        overwritten.map(|known| (known, None))
     }
 
     /// How the session of the later write knew of a write that the stale key misses. Returns both writes, and
     /// the records that lead from one to the other, from the last to the first.
-    fn chain(&self, finding: &Finding, case: &Case<'_>) -> Option<(WriteId, Missing, Vec<Seq>)> {
+    fn causal_chain(
+        &self,
+        finding: &Finding,
+        ctx: &Context<'_>,
+    ) -> Option<(WriteId, MissingWrite, Vec<Seq>)> {
         let mut chain = Vec::new();
         let Some(earlier) = finding.earlier else {
-            let Kind::Saw { key, .. } = case.record(finding.stale_shown.last)?.kind else {
+            let Kind::Saw { key, .. } = ctx.kind(finding.stale_shown.last)? else {
                 return None;
             };
-            let (earlier, steps) = self.past.way_after(finding.knew, key, case)?;
+            let (earlier, steps) = self.past.chain_to_successor(finding.dependency, key, ctx)?;
             chain.extend(self.past.invoked(finding.later));
-            chain.extend(steps.iter().flat_map(Step::evidence));
+            chain.extend(steps.iter().flat_map(CausalStep::evidence));
             // The first request counts, even if the write was sent again.
             chain.extend(self.past.invoked(earlier.write));
             return Some((finding.later, earlier, chain));
         };
-        let is_lacked = |version| {
-            let mut stale = case.held(finding.stale_shown);
+        let is_missed = |version| {
+            let mut stale = ctx.values(finding.stale_shown);
             !stale.any(|stale| covers(stale.version, Some(version)))
         };
-        let (earlier, mut steps) = self.past.way(finding.knew, earlier, case, is_lacked);
+        let (earlier, mut steps) = self
+            .past
+            .chain_to(finding.dependency, earlier, ctx, is_missed);
         let mut later = finding.later;
         // If the view also shows a write on the way, the explanation can start there and is shorter.
         let is_shown = |write| {
-            let mut shown = case.held(finding.later_shown);
+            let mut shown = ctx.values(finding.later_shown);
             shown.any(|shown| shown.write == Some(write))
         };
-        let on_the_way = &steps[..steps.len().saturating_sub(1)];
-        if let Some(place) = on_the_way.iter().rposition(|step| is_shown(step.write)) {
-            later = steps[place].write;
-            steps.drain(..=place);
+        let intermediate = &steps[..steps.len().saturating_sub(1)];
+        if let Some(index) = intermediate.iter().rposition(|step| is_shown(step.write)) {
+            later = steps[index].write;
+            steps.drain(..=index);
         }
         chain.extend(self.past.invoked(later));
         for step in steps {
@@ -224,20 +238,20 @@ impl ConsistentPrefix {
 
 impl Monitor for ConsistentPrefix {
     type Finding = Finding;
-    const HEARS: RecordFilter = RecordFilter::CLIENTS;
+    const FILTER: RecordFilter = RecordFilter::CLIENTS;
 
-    fn observe(&mut self, what: &[Record], found: &mut Vec<Finding>) {
+    fn observe(&mut self, records: &[Record], findings: &mut Vec<Finding>) {
         if self.is_idle() {
             return;
         }
-        let record = &what[0];
+        let record = &records[0];
         match record.kind {
             Kind::Invoked { op, action } => {
                 self.sessions.begin(op, action, record.seq);
                 let client = usize::from(op.client.0);
                 self.past.begin(op, record.seq);
                 match action {
-                    Action::Write { write, .. } => self.past.made(client, write, record.seq),
+                    Action::Write { write, .. } => self.past.add_write(client, write, record.seq),
                     Action::Read { .. } => self.views[client].clear(),
                 }
             }
@@ -246,22 +260,18 @@ impl Monitor for ConsistentPrefix {
             }
             Kind::Saw { op, key, .. } => {
                 let client = usize::from(op.client.0);
-                for saw in what {
-                    if let Some(held) = read_value::held_in(saw)
-                        && let (Some(write), Some(version)) = (held.write, held.version)
-                    {
-                        self.past.learn(client, key, write, version, saw.seq);
-                    }
+                for (write, version, seq) in read_value::writes(records) {
+                    self.past.learn(client, key, write, version, seq);
                 }
                 if let Some(open) = self.sessions.open(op) {
-                    self.show(client, open.invoked, what, found);
+                    self.check_key(client, open.invoked, records, findings);
                 }
             }
             Kind::Ended { op, outcome } => {
                 if let (Some(open), Outcome::Written { version }) = (self.sessions.end(op), outcome)
                 {
                     let client = usize::from(op.client.0);
-                    self.past.told_done(client, open, version, record.seq);
+                    self.past.on_acknowledged(client, open, version, record.seq);
                 }
                 self.past.end(op, outcome, record.seq);
             }
@@ -274,69 +284,70 @@ impl Monitor for ConsistentPrefix {
         self.past.keys() < 2
     }
 
-    fn checked(&self) -> u32 {
-        self.checked
+    fn times_tested(&self) -> u32 {
+        self.times_tested
     }
 
-    fn explain(&self, finding: &Finding, case: &Case<'_>) -> Violation {
+    fn explain(&self, finding: &Finding, ctx: &Context<'_>) -> Violation {
         let Finding {
-            view,
+            invoked,
             at,
             later_shown,
             stale_shown,
             ..
         } = *finding;
-        let chain = self.chain(finding, case);
-        let mut evidence = vec![view];
+        let chain = self.causal_chain(finding, ctx);
+        let mut evidence = vec![invoked];
         evidence.extend(later_shown.seqs().chain(stale_shown.seqs()));
         let mut title = String::new();
         let mut sentence = String::new();
         if let Some((later, earlier, chain)) = chain
-            && let (Some(saw), Some(lacked)) =
-                (case.record(later_shown.last), case.record(stale_shown.last))
+            && let (Some(saw), Some(stale_saw)) =
+                (ctx.record(later_shown.last), ctx.record(stale_shown.last))
             && let Kind::Saw { op, key, from, .. } = saw.kind
             && let Kind::Saw {
                 key: stale_key,
                 from: stale_from,
                 ..
-            } = lacked.kind
+            } = stale_saw.kind
         {
-            let names = case.names();
+            let names = ctx.names();
             let client = names.client(op.client);
             let (key, stale_key) = (names.key(key), names.key(stale_key));
             title = tr!("{client} saw a new “{key}”, but not the “{stale_key}” before it");
-            let lacking = finding
+            let replicas = finding
                 .earlier
-                .map(|_| Lacking::of(case, stale_shown, earlier));
-            let causes = lacking
+                .is_some()
+                .then(|| StaleReplicas::behind_read(ctx, stale_shown, earlier));
+            let causes = replicas
                 .as_ref()
-                .and_then(|lacking| lacking.describe_causes(case, earlier, Since::Answered));
-            if let (Some(lacking), Some(_)) = (&lacking, &causes) {
-                evidence.extend(lacking.evidence());
+                .and_then(|replicas| replicas.describe_causes(ctx, earlier, RelativeTo::Answer));
+            if let (Some(replicas), Some(_)) = (&replicas, &causes) {
+                evidence.extend(replicas.evidence());
             }
             let cause = match &causes {
                 Some(causes) => tr!("; {causes}"),
                 None if finding.earlier.is_none() => tr!(
                     "; but the store counts {write} as newer than {other_write}",
-                    write = words::chip(finding.knew.write),
-                    other_write = words::chip(earlier.write)
+                    write = words::write_label(finding.dependency.write),
+                    other_write = words::write_label(earlier.write)
                 ),
                 None => String::new(),
             };
             sentence = tr!(
                 "{client}’s view showed {key} = {value}, from {replica}, but {stale_key} = {stale_value}, from {other_replica}. {clause}{cause}.",
-                value = words::all_shown(names, case.held(later_shown)),
+                value = words::held_values(names, ctx.values(later_shown)),
                 replica = names.node(from),
-                stale_value = words::all_shown(names, case.held(stale_shown)),
+                stale_value = words::held_values(names, ctx.values(stale_shown)),
                 other_replica = names.node(stale_from),
-                clause = told_known(case, &chain, later, earlier.write)
+                clause = describe_dependency(ctx, &chain, later, earlier.write)
             );
             evidence.extend(chain);
         }
         Violation::new(
             Promise::ConsistentPrefix,
             at,
-            in_order(evidence),
+            sorted_unique(evidence),
             title,
             sentence,
         )
@@ -346,23 +357,28 @@ impl Monitor for ConsistentPrefix {
 impl View {
     fn clear(&mut self) {
         self.keys.clear();
-        self.held.clear();
-        self.tested = false;
-        self.broken = false;
+        self.values.clear();
+        self.is_tested = false;
+        self.is_broken = false;
     }
 }
 
 /// How the later write's session knew of the earlier write, in words and without a full stop.
-fn told_known(case: &Case<'_>, chain: &[Seq], later: WriteId, earlier: WriteId) -> String {
-    let record = |place: usize| case.record(*chain.get(place)?);
-    let (Some(made), Some(by)) = (record(0), record(1)) else {
+fn describe_dependency(
+    ctx: &Context<'_>,
+    chain: &[Seq],
+    later: WriteId,
+    earlier: WriteId,
+) -> String {
+    let record = |index: usize| ctx.record(*chain.get(index)?);
+    let (Some(invoked), Some(learnt)) = (record(0), record(1)) else {
         return String::new();
     };
-    let Kind::Invoked { op, .. } = made.kind else {
+    let Kind::Invoked { op, .. } = invoked.kind else {
         return String::new();
     };
-    let (later_write, write) = (words::chip(later), words::chip(earlier));
-    let did = match by.kind {
+    let (later_write, write) = (words::write_label(later), words::write_label(earlier));
+    let action = match learnt.kind {
         Kind::Saw {
             held: Held {
                 write: Some(seen), ..
@@ -371,12 +387,12 @@ fn told_known(case: &Case<'_>, chain: &[Seq], later: WriteId, earlier: WriteId) 
         } if seen != earlier => tr!(
         context: "follows the name of a client",
         "had seen {other_write}, which came after {write}, before writing {later_write}",
-        other_write = words::chip(seen)
+        other_write = words::write_label(seen)
         ),
         Kind::Invoked { .. } => tr!(
         context: "follows the name of a client",
         "had taken over at {time} from somebody who knew of {write}, before writing {later_write}",
-        time = words::moment(by.at)
+        time = words::time(learnt.at)
         ),
         Kind::Saw { .. } => {
             tr!(context: "follows the name of a client", "had seen {write} before writing {later_write}")
@@ -385,7 +401,7 @@ fn told_known(case: &Case<'_>, chain: &[Seq], later: WriteId, earlier: WriteId) 
             tr!(context: "follows the name of a client", "had heard “done” for {write} before writing {later_write}")
         }
     };
-    words::continued(case.names().client(op.client), &did)
+    words::continued(ctx.names().client(op.client), &action)
 }
 
 #[rustfmt::skip]

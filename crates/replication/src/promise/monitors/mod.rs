@@ -1,4 +1,4 @@
-//! One monitor for each promise.
+//! One monitor for each promise. `write_order` is the part that `monotonic_writes` and `writes_follow_reads` share.
 
 pub(crate) mod at_most_once;
 pub(crate) mod bounded_staleness;

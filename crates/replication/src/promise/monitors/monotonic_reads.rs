@@ -19,13 +19,12 @@ use crate::promise::declaration::SearchRequest::{Read, Write};
 use crate::promise::declaration::{
     Declaration, Declared, GlossaryEntry, SearchNeeds, SystemClass, WRONG_ANSWER,
 };
-use crate::promise::explain::answer::Answer;
-use crate::promise::explain::cause::Missing;
-use crate::promise::explain::evidence::in_order;
-use crate::promise::explain::words;
-use crate::promise::read_value::{self, Shown};
+use crate::promise::explain::missing::MissingWrite;
+use crate::promise::explain::stale_read::StaleRead;
+use crate::promise::explain::{sorted_unique, words};
+use crate::promise::read_value::{self, SawRange};
 use crate::promise::sessions::Sessions;
-use crate::promise::{Case, Monitor, Promise, RecordFilter, Violation};
+use crate::promise::{Context, Monitor, Promise, RecordFilter, Violation};
 use crate::scenario::Scenario;
 use crate::trace::{Kind, Record, Seq};
 
@@ -36,74 +35,77 @@ pub(crate) struct MonotonicReads {
     sessions: Sessions,
     /// By client and key: what the session saw.
     seen: Vec<EarlierReads>,
-    checked: u32,
+    times_tested: u32,
 }
 
-clone_in_place!(MonotonicReads: keys, sessions, seen, checked);
+clone_in_place!(MonotonicReads: keys, sessions, seen, times_tested);
 
 /// What a session saw of a key: the versions that no other seen version supersedes, each with the record in
 /// which the session saw it.
-pub(crate) type Seen = SmallVec<(Version, Seq), 1>;
+pub(crate) type SeenVersions = SmallVec<(Version, Seq), 1>;
 
 /// The reads of one key by one session.
 #[derive(Clone, Debug, Default)]
 struct EarlierReads {
-    versions: Seen,
+    versions: SeenVersions,
     has_read: bool,
-    /// A `start` value counts, although it has no version.
+    /// Whether a read has returned a value. A key's `start` value counts, although it has no version.
     has_seen_a_value: bool,
 }
 
 /// A read that misses something that an earlier read showed.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Finding {
+    /// The record in which the session saw the version that the read misses.
     earlier: Seq,
+    /// The invocation of the read.
     read: Seq,
-    shown: Shown,
+    shown: SawRange,
 }
 
 impl MonotonicReads {
-    /// A monitor that has seen nothing yet.
     pub fn new(scenario: &Scenario) -> Self {
         let (clients, keys) = (scenario.clients.len(), usize::from(scenario.structure.keys));
         MonotonicReads {
             keys,
             sessions: Sessions::new(clients),
             seen: vec![EarlierReads::default(); clients * keys],
-            checked: 0,
+            times_tested: 0,
         }
     }
 }
 
 /// Adds what a read shows to what the session saw. If the read misses something, returns the record in which
 /// the session saw that.
-pub(crate) fn look(seen: &mut Seen, saws: &[Record]) -> Option<Seq> {
-    let shown = || {
-        saws.iter()
+pub(crate) fn check_and_update(seen: &mut SeenVersions, saw_records: &[Record]) -> Option<Seq> {
+    let returned = || {
+        saw_records
+            .iter()
             .filter_map(|record| Some((read_value::held_in(record)?.version?, record.seq)))
     };
-    let is_there = |version: &Version| shown().any(|(now, _)| read_value::includes(&now, version));
-    let lacking = seen.iter().find(|(version, _)| !is_there(version));
-    let lacking = lacking.map(|(_, saw)| *saw);
+    let is_returned =
+        |version: &Version| returned().any(|(current, _)| read_value::includes(&current, version));
+    let missed = seen.iter().find(|(version, _)| !is_returned(version));
+    let missed = missed.map(|(_, saw)| *saw);
     // Most reads show a version that was seen before, and change nothing.
-    for (version, saw) in shown() {
+    for (version, saw) in returned() {
         if !seen
             .iter()
-            .any(|(before, _)| read_value::includes(before, &version))
+            .any(|(known, _)| read_value::includes(known, &version))
         {
-            seen.retain(|(before, _)| !read_value::includes(&version, before));
+            seen.retain(|(known, _)| !read_value::includes(&version, known));
             seen.push((version, saw));
         }
     }
-    lacking
+    missed
 }
 
 impl Monitor for MonotonicReads {
     type Finding = Finding;
-    const HEARS: RecordFilter = RecordFilter::CLIENTS;
+    const FILTER: RecordFilter = RecordFilter::CLIENTS;
 
-    fn observe(&mut self, what: &[Record], found: &mut Vec<Finding>) {
-        let record = &what[0];
+    fn observe(&mut self, records: &[Record], findings: &mut Vec<Finding>) {
+        let record = &records[0];
         match record.kind {
             Kind::Invoked { op, action } => self.sessions.begin(op, action, record.seq),
             Kind::Ended { op, .. } => {
@@ -112,31 +114,30 @@ impl Monitor for MonotonicReads {
             Kind::Saw { op, key, .. } => {
                 let seen =
                     &mut self.seen[usize::from(op.client.0) * self.keys + usize::from(key.0)];
-                let mut shown = what.iter().filter_map(read_value::held_in);
+                let mut shown = records.iter().filter_map(read_value::held_in);
                 seen.has_seen_a_value |= shown.any(|held| held.value != Value::Absent);
                 let has_read = std::mem::replace(&mut seen.has_read, true);
-                let lacking = look(&mut seen.versions, what);
+                let missed = check_and_update(&mut seen.versions, records);
                 // A read that misses a delete goes back, although it shows no value.
-                let is_test = has_read && seen.has_seen_a_value || lacking.is_some();
-                let Some(open) = self.sessions.open(op).filter(|_| is_test) else {
-                    return;
-                };
-                self.checked += 1;
-                found.extend(lacking.map(|earlier| Finding {
-                    earlier,
-                    read: open.invoked,
-                    shown: Shown::of(what),
-                }));
+                let is_test = has_read && seen.has_seen_a_value || missed.is_some();
+                if is_test && let Some(open) = self.sessions.open(op) {
+                    self.times_tested += 1;
+                    findings.extend(missed.map(|earlier| Finding {
+                        earlier,
+                        read: open.invoked,
+                        shown: SawRange::new(records),
+                    }));
+                }
             }
             _ => {}
         }
     }
 
-    fn checked(&self) -> u32 {
-        self.checked
+    fn times_tested(&self) -> u32 {
+        self.times_tested
     }
 
-    fn explain(&self, finding: &Finding, case: &Case<'_>) -> Violation {
+    fn explain(&self, finding: &Finding, ctx: &Context<'_>) -> Violation {
         let Finding {
             earlier,
             read,
@@ -147,43 +148,43 @@ impl Monitor for MonotonicReads {
         let mut title = String::new();
         let mut sentence = String::new();
         // This always holds: a session can only miss a version that it saw.
-        if let Some(before) = case.record(earlier)
+        if let Some(earlier_record) = ctx.record(earlier)
             && let Kind::Saw {
                 op,
                 key,
                 from,
                 held,
-            } = before.kind
+            } = earlier_record.kind
             && let Held {
                 version: Some(version),
                 write: Some(write),
                 ..
             } = held
         {
-            let names = case.names();
+            let names = ctx.names();
             let client = names.client(op.client);
-            let missing = Missing {
+            let missing = MissingWrite {
                 write,
                 key,
                 version,
             };
-            let answer = Answer::of(case, shown, missing);
+            let answer = StaleRead::new(ctx, shown, missing);
             evidence.extend(answer.evidence());
             title = tr!("{client} saw an older value than before");
             sentence = tr!(
                 "{client} saw {key} = {value}, from {replica}, at {time}. {duration} later {clause}.",
                 key = names.key(key),
-                value = words::shown(names, held),
+                value = words::held_value(names, held),
                 replica = names.node(from),
-                time = words::moment(before.at),
-                duration = words::span(answer.at(case).since_us(before.at)),
-                clause = answer.describe(case)
+                time = words::time(earlier_record.at),
+                duration = words::duration(answer.time(ctx).since_us(earlier_record.at)),
+                clause = answer.describe(ctx)
             );
         }
         Violation::new(
             Promise::MonotonicReads,
             shown.last,
-            in_order(evidence),
+            sorted_unique(evidence),
             title,
             sentence,
         )

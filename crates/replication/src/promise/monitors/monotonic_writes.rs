@@ -7,7 +7,7 @@
 //! - The store's own order puts a write to a key before an earlier one of the same session. For example, a clock
 //!   that is behind gives the later write the earlier timestamp. It does not matter which replica holds what.
 //!
-//! A write counts as earlier if its session had been told "done" for it, or had seen it, before it made the
+//! A write counts as earlier if its session had got its acknowledgement, or had seen it, before it made the
 //! later one. A write of unknown outcome that nobody saw does not count. Nobody needs to know of the later
 //! write: it is enough that a disk holds it.
 //!
@@ -18,7 +18,7 @@
 //!
 //! The promise is tested when a write reaches a replica, if its session had made an earlier one to a key that the
 //! replica stores. Each pair of a write and a replica counts once. It breaks the promise at most once: when the
-//! write arrives, or later, when the replica loses the earlier one. A write in the wrong place of the store's order
+//! write arrives, or later, when the replica loses the earlier one. A write that the store's order puts too early
 //! breaks the promise once, when its version first shows, and not again at the replicas that it reaches. With
 //! version vectors, a later write that had not seen the earlier one does not replace it: both stay. If a value is
 //! made of all writes to its key, none replaces another.
@@ -27,11 +27,10 @@ use text::{msg, tr};
 
 use crate::primitives::in_place::clone_in_place;
 use crate::promise::declaration::{Declaration, Declared, EFFECT_BEFORE_CAUSE, GlossaryEntry};
-use crate::promise::explain::evidence::in_order;
-use crate::promise::explain::words;
-use crate::promise::monitors::write_order::{Earlier, Finding, WriteOrder, Wrong};
-use crate::promise::sessions::Again;
-use crate::promise::{Case, Monitor, Promise, RecordFilter, Violation, read_value};
+use crate::promise::explain::{sorted_unique, words};
+use crate::promise::monitors::write_order::{Anomaly, Dependency, Finding, WriteOrder};
+use crate::promise::sessions::Retry;
+use crate::promise::{Context, Monitor, Promise, RecordFilter, Violation, read_value};
 use crate::scenario::Scenario;
 use crate::trace::{Action, Kind, Outcome, Record};
 
@@ -44,7 +43,6 @@ pub(crate) struct MonotonicWrites {
 clone_in_place!(MonotonicWrites: write_order);
 
 impl MonotonicWrites {
-    /// A monitor that has seen nothing yet.
     pub fn new(scenario: &Scenario) -> Self {
         MonotonicWrites {
             write_order: WriteOrder::new(scenario),
@@ -54,15 +52,15 @@ impl MonotonicWrites {
 
 impl Monitor for MonotonicWrites {
     type Finding = Finding;
-    const HEARS: RecordFilter = RecordFilter::CLIENTS.and(RecordFilter::DISKS);
+    const FILTER: RecordFilter = RecordFilter::CLIENTS.union(RecordFilter::DISKS);
 
-    fn observe(&mut self, what: &[Record], found: &mut Vec<Finding>) {
+    fn observe(&mut self, records: &[Record], findings: &mut Vec<Finding>) {
         debug_assert!(
-            found.is_empty(),
+            findings.is_empty(),
             "what is found is found at the end of a moment"
         );
-        let ended = self.write_order.observe(what);
-        let record = &what[0];
+        let ended = self.write_order.observe(records);
+        let record = &records[0];
         match record.kind {
             Kind::Ended {
                 op,
@@ -71,32 +69,29 @@ impl Monitor for MonotonicWrites {
                 if let Some(open) = ended
                     && let Action::Write { write, key, .. } = open.action
                 {
-                    let earlier = Earlier {
-                        write: open.again.map_or(write, |again| again.earlier),
+                    let dependency = Dependency {
+                        write: open.retry.map_or(write, |retry| retry.original),
                         key,
                         version,
-                        by: record.seq,
+                        learnt_at: record.seq,
                         invoked: Some(open.invoked),
-                        again: open.again,
+                        retry: open.retry,
                     };
-                    self.write_order.learn(op.client, earlier);
+                    self.write_order.add_dependency(op.client, dependency);
                 }
             }
             Kind::Saw { op, key, .. } => {
-                for saw in what {
-                    if let Some(held) = read_value::held_in(saw)
-                        && let (Some(write), Some(version)) = (held.write, held.version)
-                        && let Some(invoked) = self.write_order.own_in_doubt(op.client, write)
-                    {
-                        let earlier = Earlier {
+                for (write, version, seq) in read_value::writes(records) {
+                    if let Some(invoked) = self.write_order.own_write_in_doubt(op.client, write) {
+                        let dependency = Dependency {
                             write,
                             key,
                             version: read_value::of_write(version, None),
-                            by: saw.seq,
+                            learnt_at: seq,
                             invoked: Some(invoked),
-                            again: None,
+                            retry: None,
                         };
-                        self.write_order.learn(op.client, earlier);
+                        self.write_order.add_dependency(op.client, dependency);
                     }
                 }
             }
@@ -104,41 +99,41 @@ impl Monitor for MonotonicWrites {
         }
     }
 
-    fn settle(&mut self, found: &mut Vec<Finding>) {
-        self.write_order.settle(found);
+    fn settle(&mut self, findings: &mut Vec<Finding>) {
+        self.write_order.settle(findings);
     }
 
-    fn checked(&self) -> u32 {
-        self.write_order.checked
+    fn times_tested(&self) -> u32 {
+        self.write_order.times_tested
     }
 
-    fn explain(&self, finding: &Finding, case: &Case<'_>) -> Violation {
+    fn explain(&self, finding: &Finding, ctx: &Context<'_>) -> Violation {
         let mut evidence = vec![finding.at];
         let mut title = String::new();
         let mut sentence = String::new();
-        if let Some((client, invoked)) = self.write_order.later(finding)
-            && let Some(earlier) = self.write_order.earlier(finding)
-            && let Some(begun) = earlier.invoked
+        if let Some((client, invoked)) = self.write_order.writer(finding)
+            && let Some(earlier) = self.write_order.violated_dependency(finding)
+            && let Some(earlier_invoked) = earlier.invoked
         {
-            let names = case.names();
+            let names = ctx.names();
             let name = names.client(client);
-            evidence.extend([begun, earlier.by, invoked]);
-            evidence.extend(earlier.again.map(|again| again.seq));
-            title = match finding.wrong {
-                Wrong::Without { node, .. } => {
+            evidence.extend([earlier_invoked, earlier.learnt_at, invoked]);
+            evidence.extend(earlier.retry.map(|retry| retry.recognised));
+            title = match finding.anomaly {
+                Anomaly::MissingDependency { node, .. } => {
                     let replica = names.node(node);
                     tr!("{replica} has {name}’s later change, but not the earlier one")
                 }
-                Wrong::Misplaced { .. } => {
+                Anomaly::Misordered { .. } => {
                     tr!("{name}’s later change counts as older than the earlier one")
                 }
             };
 
-            let comma = match earlier.again {
-                Some(_) => Again::retry_clause(earlier.again),
+            let comma = match earlier.retry {
+                Some(_) => Retry::clause(earlier.retry),
                 None => tr!(context: "between two things that a client did", ",").to_owned(),
             };
-            let heard_done = match case.record(earlier.by).map(|record| record.kind) {
+            let heard_done = match ctx.kind(earlier.learnt_at) {
                 Some(Kind::Saw { .. }) => {
                     tr!(context: "what a client did after its write", "saw it")
                 }
@@ -146,19 +141,19 @@ impl Monitor for MonotonicWrites {
             };
             sentence = tr!(
                 "{name} wrote {write}{comma} {heard_done} at {time}, and at {later_time} wrote {later_write}. {next_sentences}",
-                write = case.write_in_words(earlier.write, begun),
-                time = words::moment(case.at(earlier.by)),
-                later_time = words::moment(case.at(invoked)),
-                later_write = case.write_in_words(finding.later, invoked),
+                write = ctx.describe_write(earlier.write, earlier_invoked),
+                time = words::time(ctx.time_of(earlier.learnt_at)),
+                later_time = words::time(ctx.time_of(invoked)),
+                later_write = ctx.describe_write(finding.write, invoked),
                 next_sentences =
                     self.write_order
-                        .describe_finding(case, finding, earlier, &mut evidence),
+                        .describe_finding(ctx, finding, earlier, &mut evidence),
             );
         }
         Violation::new(
             Promise::MonotonicWrites,
             finding.at,
-            in_order(evidence),
+            sorted_unique(evidence),
             title,
             sentence,
         )

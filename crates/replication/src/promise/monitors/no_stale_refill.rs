@@ -1,6 +1,7 @@
-//! No stale refill: a write that stores what its client read does not store a value that was already replaced.
+//! No stale refill: a client that fills a cache with what it read does not store a value that was already replaced.
 //!
-//! It is broken when such a write is acknowledged, if another write to the key that was read had been acknowledged
+//! A refill is a write that stores the value that its client read from another key.
+//! The promise is broken when a refill is acknowledged, if another write to the key that was read had been acknowledged
 //! before the refill began, and the value that was read neither equals nor supersedes it.
 //!
 //! The monitor keeps the newest acknowledged write of each key, and what each client last `Saw` of each key. The scenario
@@ -11,11 +12,10 @@ use text::{msg, tr};
 
 use crate::primitives::ids::{Held, KeyId, OpId, Version, WriteId, covers};
 use crate::promise::declaration::{Declaration, Declared, GlossaryEntry};
-use crate::promise::explain::evidence::in_order;
-use crate::promise::explain::words;
-use crate::promise::read_value::{self, Shown};
+use crate::promise::explain::{sorted_unique, words};
+use crate::promise::read_value::{self, SawRange};
 use crate::promise::sessions::Sessions;
-use crate::promise::{Case, Monitor, Promise, RecordFilter, Violation};
+use crate::promise::{Context, Monitor, Promise, RecordFilter, Violation};
 use crate::scenario::Scenario;
 use crate::trace::{Action, Kind, Outcome, Record, Seq};
 
@@ -23,21 +23,21 @@ use crate::trace::{Action, Kind, Outcome, Record, Seq};
 #[derive(Clone, Debug)]
 pub(crate) struct NoStaleRefill {
     keys: usize,
-    /// By client and step: the key whose value it stores.
+    /// By client and step: if the step is a refill, the key whose value it stores.
     sources: Vec<Vec<Option<KeyId>>>,
     sessions: Sessions,
     /// By key: the newest acknowledged write.
-    newest: Vec<Option<Done>>,
-    /// By client and key: what it saw last.
-    seen: Vec<Option<(Shown, Vec<Held>)>>,
-    /// By client: what its open refill stores, and the write that this misses.
-    refills: Vec<Option<(Shown, Option<Done>)>>,
-    checked: u32,
+    newest: Vec<Option<Acked>>,
+    /// By client and key: the records and the values of the last read.
+    seen: Vec<Option<(SawRange, Vec<Held>)>>,
+    /// By client: the read that its open refill stores, and the acknowledged write that this read misses.
+    refills: Vec<Option<(SawRange, Option<Acked>)>>,
+    times_tested: u32,
 }
 
 /// An acknowledged write.
 #[derive(Clone, Copy, Debug)]
-struct Done {
+struct Acked {
     write: WriteId,
     version: Version,
     invoked: Seq,
@@ -47,13 +47,12 @@ struct Done {
 /// A stale value that was stored.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Finding {
-    read: Shown,
-    missed: Done,
-    refill: Done,
+    read: SawRange,
+    missed: Acked,
+    refill: Acked,
 }
 
 impl NoStaleRefill {
-    /// A monitor that has seen nothing yet.
     pub fn new(scenario: &Scenario) -> Self {
         let (clients, keys) = (scenario.clients.len(), usize::from(scenario.structure.keys));
         let mut sources = vec![Vec::new(); clients];
@@ -67,34 +66,38 @@ impl NoStaleRefill {
             newest: vec![None; keys],
             seen: vec![None; clients * keys],
             refills: vec![None; clients],
-            checked: 0,
+            times_tested: 0,
         }
     }
 
-    /// If an operation is a refill: what it stores, and the acknowledged write that this misses.
-    fn refill(&self, op: OpId) -> Option<(Shown, Option<Done>)> {
+    /// If an operation is a refill: the read that it stores, and the acknowledged write that this read misses.
+    fn as_refill(&self, op: OpId) -> Option<(SawRange, Option<Acked>)> {
         let client = usize::from(op.client.0);
         let key = usize::from((*self.sources[client].get(op.number as usize)?)?.0);
         let (shown, held) = self.seen[client * self.keys + key].as_ref()?;
-        let is_missed = |done: &Done| !held.iter().any(|it| covers(it.version, Some(done.version)));
+        let is_missed = |acked: &Acked| {
+            !held
+                .iter()
+                .any(|value| covers(value.version, Some(acked.version)))
+        };
         Some((*shown, self.newest[key].filter(is_missed)))
     }
 }
 
 impl Monitor for NoStaleRefill {
     type Finding = Finding;
-    const HEARS: RecordFilter = RecordFilter::CLIENTS;
+    const FILTER: RecordFilter = RecordFilter::CLIENTS;
 
-    fn observe(&mut self, what: &[Record], found: &mut Vec<Finding>) {
-        let record = &what[0];
+    fn observe(&mut self, records: &[Record], findings: &mut Vec<Finding>) {
+        let record = &records[0];
         match record.kind {
             Kind::Invoked { op, action } => {
                 self.sessions.begin(op, action, record.seq);
-                self.refills[usize::from(op.client.0)] = self.refill(op);
+                self.refills[usize::from(op.client.0)] = self.as_refill(op);
             }
             Kind::Saw { op, key, .. } => {
                 self.seen[usize::from(op.client.0) * self.keys + usize::from(key.0)] =
-                    Some((Shown::of(what), read_value::held(what).collect()));
+                    Some((SawRange::new(records), read_value::held(records).collect()));
             }
             Kind::Ended { op, outcome } => {
                 let Some(open) = self.sessions.end(op) else {
@@ -105,7 +108,7 @@ impl Monitor for NoStaleRefill {
                 else {
                     return;
                 };
-                let done = Done {
+                let acked = Acked {
                     write,
                     version,
                     invoked: open.invoked,
@@ -113,14 +116,14 @@ impl Monitor for NoStaleRefill {
                 };
                 let newest = &mut self.newest[usize::from(key.0)];
                 if newest.is_none_or(|newest| !newest.version.covers(&version)) {
-                    *newest = Some(done);
+                    *newest = Some(acked);
                 }
                 if let Some((read, missed)) = self.refills[usize::from(op.client.0)].take() {
-                    self.checked += 1;
-                    found.extend(missed.map(|missed| Finding {
+                    self.times_tested += 1;
+                    findings.extend(missed.map(|missed| Finding {
                         read,
                         missed,
-                        refill: done,
+                        refill: acked,
                     }));
                 }
             }
@@ -128,37 +131,37 @@ impl Monitor for NoStaleRefill {
         }
     }
 
-    fn checked(&self) -> u32 {
-        self.checked
+    fn times_tested(&self) -> u32 {
+        self.times_tested
     }
 
-    fn explain(&self, finding: &Finding, case: &Case<'_>) -> Violation {
+    fn explain(&self, finding: &Finding, ctx: &Context<'_>) -> Violation {
         let (read, missed, refill) = (finding.read, finding.missed, finding.refill);
         let mut evidence = vec![missed.invoked, missed.ended, refill.invoked, refill.ended];
         evidence.extend(read.seqs());
         let (mut title, mut sentence) = (String::new(), String::new());
-        if let Some(Kind::Saw { op, key, from, .. }) = case.record(read.last).map(|it| it.kind)
-            && let Some((_, cache, _)) = case.write(refill.invoked)
+        if let Some(Kind::Saw { op, key, from, .. }) = ctx.kind(read.last)
+            && let Some((_, cache, _)) = ctx.invoked_write(refill.invoked)
         {
-            let names = case.names();
+            let names = ctx.names();
             let (client, cache) = (names.client(op.client), names.key(cache));
             title = tr!("{client} stored a stale value again");
             sentence = tr!(
                 "{client} saw {key} = {value}, from {replica}, and stored it in {cache} ({number}) at {time}, although {write} was done at {done_time}. \
                  The stale value stays there until somebody writes {cache} again.",
                 key = names.key(key),
-                value = words::all_shown(names, case.held(read)),
+                value = words::held_values(names, ctx.values(read)),
                 replica = names.node(from),
-                number = words::chip(refill.write),
-                time = words::moment(case.at(refill.invoked)),
-                write = case.write_in_words(missed.write, missed.invoked),
-                done_time = words::moment(case.at(missed.ended))
+                number = words::write_label(refill.write),
+                time = words::time(ctx.time_of(refill.invoked)),
+                write = ctx.describe_write(missed.write, missed.invoked),
+                done_time = words::time(ctx.time_of(missed.ended))
             );
         }
         Violation::new(
             Promise::NoStaleRefill,
             refill.ended,
-            in_order(evidence),
+            sorted_unique(evidence),
             title,
             sentence,
         )

@@ -1,8 +1,8 @@
 //! One leader at a time: once a leader has acknowledged a write, no leader of a lower epoch acknowledges one.
 //!
-//! The promise is per partition. The moment when the leader acknowledges counts, not when the client hears
-//! it: other promises cover what clients see. Two replicas may *think* that they lead, as long as one of them
-//! stays silent. If a system has several leaders or none, the promise stays unknown.
+//! The promise is per partition. What counts is when the leader sends the acknowledgement, not when the client
+//! gets it: other promises cover what clients see. Two replicas may *think* that they lead, as long as one of them
+//! acknowledges nothing. If a system has several leaders or none, the promise stays unknown.
 //!
 //! The monitor keeps a high-water mark for each partition: the last `Acknowledged` record of the highest epoch so far. An
 //! `Acknowledged` record of a lower epoch is a violation, as in the check of a fencing token. Any other becomes the new mark.
@@ -14,9 +14,8 @@ use text::{msg, tr};
 use crate::primitives::ids::PartitionId;
 use crate::promise::declaration::SearchRequest::Write;
 use crate::promise::declaration::{Declaration, Declared, GlossaryEntry, SearchNeeds, SystemClass};
-use crate::promise::explain::evidence::in_order;
-use crate::promise::explain::words;
-use crate::promise::{Case, Monitor, Promise, RecordFilter, Violation};
+use crate::promise::explain::{sorted_unique, words};
+use crate::promise::{Context, Monitor, Promise, RecordFilter, Violation};
 use crate::scenario::{ProtocolKind, Scenario};
 use crate::trace::{Kind, Record, Seq};
 
@@ -25,16 +24,16 @@ use crate::trace::{Kind, Record, Seq};
 pub(crate) struct OneLeaderAtATime {
     /// By partition: the last acknowledgement in the highest epoch so far.
     highest: Vec<Option<Acknowledgement>>,
-    checked: u32,
+    times_tested: u32,
     /// Whether the system has one leader. If not, the promise stays unknown.
-    one_leads: bool,
+    is_single_leader: bool,
 }
 
 /// An acknowledgement by a leader.
 #[derive(Clone, Copy, Debug)]
 struct Acknowledgement {
     epoch: u32,
-    acknowledged: Seq,
+    seq: Seq,
 }
 
 /// A leader acknowledged a write after a leader of a higher epoch had.
@@ -46,22 +45,21 @@ pub(crate) struct Finding {
 }
 
 impl OneLeaderAtATime {
-    /// A monitor that has seen nothing yet.
     pub fn new(scenario: &Scenario) -> Self {
         OneLeaderAtATime {
             highest: vec![None; usize::from(scenario.structure.partitions)],
-            checked: 0,
-            one_leads: scenario.structure.kind == ProtocolKind::SingleLeader,
+            times_tested: 0,
+            is_single_leader: scenario.structure.kind == ProtocolKind::SingleLeader,
         }
     }
 }
 
 impl Monitor for OneLeaderAtATime {
     type Finding = Finding;
-    const HEARS: RecordFilter = RecordFilter::DONE;
+    const FILTER: RecordFilter = RecordFilter::ACKS;
 
-    fn observe(&mut self, what: &[Record], found: &mut Vec<Finding>) {
-        let record = &what[0];
+    fn observe(&mut self, records: &[Record], findings: &mut Vec<Finding>) {
+        let record = &records[0];
         let Kind::Acknowledged {
             partition, epoch, ..
         } = record.kind
@@ -71,60 +69,59 @@ impl Monitor for OneLeaderAtATime {
         if epoch == 0 || self.is_idle() {
             return;
         }
-        self.checked += 1;
-        let said = Acknowledgement {
+        self.times_tested += 1;
+        let ack = Acknowledgement {
             epoch,
-            acknowledged: record.seq,
+            seq: record.seq,
         };
         match &mut self.highest[usize::from(partition.0)] {
-            Some(higher) if higher.epoch > epoch => found.push(Finding {
+            Some(higher) if higher.epoch > epoch => findings.push(Finding {
                 higher: *higher,
-                lower: said,
+                lower: ack,
                 partition,
             }),
-            highest => *highest = Some(said),
+            highest => *highest = Some(ack),
         }
     }
 
     fn is_idle(&self) -> bool {
-        !self.one_leads
+        !self.is_single_leader
     }
 
-    fn checked(&self) -> u32 {
-        self.checked
+    fn times_tested(&self) -> u32 {
+        self.times_tested
     }
 
-    fn explain(&self, finding: &Finding, case: &Case<'_>) -> Violation {
+    fn explain(&self, finding: &Finding, ctx: &Context<'_>) -> Violation {
         let Finding {
             higher,
             lower,
             partition,
         } = *finding;
-        let mut evidence = vec![higher.acknowledged, lower.acknowledged];
+        let mut evidence = vec![higher.seq, lower.seq];
         let mut sentence = String::new();
-        if let (Some(before), Some(after)) = (
-            case.record(higher.acknowledged),
-            case.record(lower.acknowledged),
-        ) && let Kind::Acknowledged {
-            node: leader,
-            write: newer,
-            ..
-        } = before.kind
+        if let (Some(higher_record), Some(lower_record)) =
+            (ctx.record(higher.seq), ctx.record(lower.seq))
+            && let Kind::Acknowledged {
+                node: leader,
+                write: newer,
+                ..
+            } = higher_record.kind
             && let Kind::Acknowledged {
                 node: deposed,
                 write: older,
                 ..
-            } = after.kind
+            } = lower_record.kind
         {
-            let names = case.names();
+            let names = ctx.names();
             let mut who = tr!(
                 "{replica}, leader of epoch {epoch}",
                 replica = names.node(leader),
                 epoch = higher.epoch
             );
-            if let Some(promotion) = case.index.promotion(partition, higher.epoch) {
+            if let Some(promotion) = ctx.index.promotion(partition, higher.epoch) {
                 evidence.push(promotion.seq);
-                let time = words::moment(case.at(promotion.seq));
+                let time = words::time(ctx.time_of(promotion.seq));
                 who = words::continued(
                     &who,
                     &tr!(context: "leader from this moment on", "since {time}"),
@@ -133,22 +130,22 @@ impl Monitor for OneLeaderAtATime {
             sentence = sentences(&[
                 tr!(
                     "{who}, said “done” for {write} at {time}.",
-                    write = words::chip(newer),
-                    time = words::moment(before.at)
+                    write = words::write_label(newer),
+                    time = words::time(higher_record.at)
                 ),
                 tr!(
                     "{duration} later {replica}, still leading epoch {epoch}, said “done” for {write}.",
-                    duration = words::span(after.at.since_us(before.at)),
+                    duration = words::duration(lower_record.at.since_us(higher_record.at)),
                     replica = names.node(deposed),
                     epoch = lower.epoch,
-                    write = words::chip(older),
+                    write = words::write_label(older),
                 ),
             ]);
         }
         Violation::new(
             Promise::OneLeaderAtATime,
-            lower.acknowledged,
-            in_order(evidence),
+            lower.seq,
+            sorted_unique(evidence),
             tr!("Two leaders said “done”").to_owned(),
             sentence,
         )

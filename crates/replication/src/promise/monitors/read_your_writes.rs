@@ -19,13 +19,12 @@ use crate::promise::declaration::SearchRequest::{Read, Write};
 use crate::promise::declaration::{
     Declaration, Declared, GlossaryEntry, SearchNeeds, SystemClass, WRONG_ANSWER,
 };
-use crate::promise::explain::answer::Answer;
-use crate::promise::explain::cause::Missing;
-use crate::promise::explain::evidence::in_order;
-use crate::promise::explain::words;
-use crate::promise::read_value::{self, Shown};
-use crate::promise::sessions::{Again, Sessions};
-use crate::promise::{Case, Monitor, Promise, RecordFilter, Violation};
+use crate::promise::explain::missing::MissingWrite;
+use crate::promise::explain::stale_read::StaleRead;
+use crate::promise::explain::{sorted_unique, words};
+use crate::promise::read_value::{self, SawRange};
+use crate::promise::sessions::{Retry, Sessions};
+use crate::promise::{Context, Monitor, Promise, RecordFilter, Violation};
 use crate::scenario::Scenario;
 use crate::trace::{Action, Kind, Outcome, Record, Seq};
 
@@ -35,56 +34,64 @@ pub(crate) struct ReadYourWrites {
     keys: usize,
     sessions: Sessions,
     /// By client and key: the session's latest acknowledged write.
-    own: Vec<Option<Own>>,
+    latest_own: Vec<Option<OwnWrite>>,
     /// The writes that each session has made or read. Version vectors keep or merge such values, so they are left out.
-    known: Ordered<(WriteId, ClientId), Known>,
-    checked: u32,
+    known: Ordered<(WriteId, ClientId), FirstKnown>,
+    times_tested: u32,
 }
 
-clone_in_place!(ReadYourWrites: keys, sessions, own, known, checked);
+clone_in_place!(ReadYourWrites: keys, sessions, latest_own, known, times_tested);
 
 /// A session's own acknowledged write.
 #[derive(Clone, Copy, Debug)]
-struct Own {
+struct OwnWrite {
     write: WriteId,
     version: Version,
-    again: Option<Again>,
+    /// Set if the acknowledged request was a retry of `write`.
+    retry: Option<Retry>,
     invoked: Seq,
     ended: Seq,
 }
 
 /// The first operation in which a session wrote or read a value.
 #[derive(Clone, Copy, Debug)]
-struct Known {
+struct FirstKnown {
     invoked: Seq,
+    /// The record from which the session knows the value.
     since: Seq,
 }
 
 /// A read that missed the session's own write.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Finding {
-    own: Own,
+    own: OwnWrite,
+    /// The invocation of the read.
     read: Seq,
-    shown: Shown,
+    shown: SawRange,
     /// What the session had overwritten, if the read shows that and the protocol counts it as newer.
-    instead: Option<Known>,
+    overwritten: Option<FirstKnown>,
 }
 
 impl ReadYourWrites {
-    /// A monitor that has seen nothing yet.
     pub fn new(scenario: &Scenario) -> Self {
         let (clients, keys) = (scenario.clients.len(), usize::from(scenario.structure.keys));
         ReadYourWrites {
             keys,
             sessions: Sessions::new(clients),
-            own: vec![None; clients * keys],
+            latest_own: vec![None; clients * keys],
             known: Ordered::default(),
-            checked: 0,
+            times_tested: 0,
         }
     }
 
     /// Notes that a session knows a write now, and returns since when it has.
-    fn learn(&mut self, client: ClientId, write: WriteId, version: Version, now: Known) -> Known {
+    fn learn(
+        &mut self,
+        client: ClientId,
+        write: WriteId,
+        version: Version,
+        now: FirstKnown,
+    ) -> FirstKnown {
         if matches!(version, Version::Dotted { .. }) {
             return now;
         }
@@ -97,10 +104,10 @@ impl ReadYourWrites {
 
 impl Monitor for ReadYourWrites {
     type Finding = Finding;
-    const HEARS: RecordFilter = RecordFilter::CLIENTS;
+    const FILTER: RecordFilter = RecordFilter::CLIENTS;
 
-    fn observe(&mut self, what: &[Record], found: &mut Vec<Finding>) {
-        let record = &what[0];
+    fn observe(&mut self, records: &[Record], findings: &mut Vec<Finding>) {
+        let record = &records[0];
         match record.kind {
             Kind::Invoked { op, action } => self.sessions.begin(op, action, record.seq),
             Kind::Recognised { op, earlier, .. } => {
@@ -113,27 +120,27 @@ impl Monitor for ReadYourWrites {
                 if let (Action::Write { write, key, .. }, Outcome::Written { version }) =
                     (open.action, outcome)
                 {
-                    let own = Own {
-                        write: open.again.map_or(write, |again| again.earlier),
+                    let own = OwnWrite {
+                        write: open.retry.map_or(write, |retry| retry.original),
                         version,
-                        again: open.again,
+                        retry: open.retry,
                         invoked: open.invoked,
                         ended: record.seq,
                     };
-                    let latest =
-                        &mut self.own[usize::from(op.client.0) * self.keys + usize::from(key.0)];
+                    let latest = &mut self.latest_own
+                        [usize::from(op.client.0) * self.keys + usize::from(key.0)];
                     // A repeated request does not make its write newer.
-                    if own.again.is_none()
+                    if own.retry.is_none()
                         || latest.is_none_or(|latest| !latest.version.covers(&version))
                     {
                         *latest = Some(own);
                     }
-                    if own.again.is_none() {
+                    if own.retry.is_none() {
                         self.learn(
                             op.client,
                             write,
                             version,
-                            Known {
+                            FirstKnown {
                                 invoked: own.invoked,
                                 since: own.ended,
                             },
@@ -146,7 +153,7 @@ impl Monitor for ReadYourWrites {
                 let Some(open) = self.sessions.open(op) else {
                     return;
                 };
-                let now = Known {
+                let now = FirstKnown {
                     invoked: open.invoked,
                     since: record.seq,
                 };
@@ -154,20 +161,22 @@ impl Monitor for ReadYourWrites {
                     .write
                     .zip(held.version)
                     .map(|(write, version)| self.learn(op.client, write, version, now));
-                let Some(own) = self.own[usize::from(op.client.0) * self.keys + usize::from(key.0)]
+                let Some(own) =
+                    self.latest_own[usize::from(op.client.0) * self.keys + usize::from(key.0)]
                 else {
                     return;
                 };
-                self.checked += 1;
-                let is_covered = read_value::covers(what, own.version);
-                let instead =
-                    known.filter(|it| is_covered && own.again.is_none() && it.since < own.invoked);
-                if !is_covered || instead.is_some() {
-                    found.push(Finding {
-                        instead,
+                self.times_tested += 1;
+                let is_covered = read_value::covers(records, own.version);
+                // The protocol counts the value as new enough, but the session knew it before it made its own write.
+                let overwritten = known
+                    .filter(|known| is_covered && own.retry.is_none() && known.since < own.invoked);
+                if !is_covered || overwritten.is_some() {
+                    findings.push(Finding {
+                        overwritten,
                         own,
                         read: now.invoked,
-                        shown: Shown::of(what),
+                        shown: SawRange::new(records),
                     });
                 }
             }
@@ -175,25 +184,25 @@ impl Monitor for ReadYourWrites {
         }
     }
 
-    fn checked(&self) -> u32 {
-        self.checked
+    fn times_tested(&self) -> u32 {
+        self.times_tested
     }
 
     fn writes(finding: &Finding) -> Vec<WriteId> {
         vec![finding.own.write]
     }
 
-    fn explain(&self, finding: &Finding, case: &Case<'_>) -> Violation {
+    fn explain(&self, finding: &Finding, ctx: &Context<'_>) -> Violation {
         let Finding {
             own,
             read,
             shown,
-            instead,
+            overwritten,
         } = *finding;
         let mut evidence = vec![own.invoked, own.ended, read];
-        evidence.extend(own.again.map(|again| again.seq));
+        evidence.extend(own.retry.map(|retry| retry.recognised));
         evidence.extend(
-            instead
+            overwritten
                 .iter()
                 .flat_map(|earlier| [earlier.invoked, earlier.since]),
         );
@@ -202,14 +211,14 @@ impl Monitor for ReadYourWrites {
         if let Some(Record {
             kind: Kind::Saw { op, key, .. },
             ..
-        }) = case.record(shown.last)
+        }) = ctx.record(shown.last)
         {
-            let client = case.names().client(op.client);
-            let told_done = case.at(own.ended);
-            let answer = Answer::of(
-                case,
+            let client = ctx.names().client(op.client);
+            let acked_at = ctx.time_of(own.ended);
+            let answer = StaleRead::new(
+                ctx,
                 shown,
-                Missing {
+                MissingWrite {
                     write: own.write,
                     key: *key,
                     version: own.version,
@@ -219,17 +228,17 @@ impl Monitor for ReadYourWrites {
             title = tr!("{client}’s own write was missing");
             sentence = tr!(
                 "{client} wrote {write}{sent_again} and heard “done” at {time}. {duration} later {clause}.",
-                write = case.write_in_words(own.write, own.invoked),
-                sent_again = Again::retry_clause(own.again),
-                time = words::moment(told_done),
-                duration = words::span(answer.at(case).since_us(told_done)),
-                clause = answer.describe(case)
+                write = ctx.describe_write(own.write, own.invoked),
+                sent_again = Retry::clause(own.retry),
+                time = words::time(acked_at),
+                duration = words::duration(answer.time(ctx).since_us(acked_at)),
+                clause = answer.describe(ctx)
             );
         }
         Violation::new(
             Promise::ReadYourWrites,
             shown.last,
-            in_order(evidence),
+            sorted_unique(evidence),
             title,
             sentence,
         )

@@ -1,6 +1,6 @@
-//! Sequential: one order of all operations explains every answer, and keeps the order of each client.
+//! Sequential consistency: one order of all operations explains every answer, and keeps the order of each client.
 //!
-//! To decide that is NP-hard, so the monitor searches only in small runs. Beyond its limits, the promise is unknown.
+//! Deciding that is NP-hard, so the monitor searches only in small runs. Beyond its limits, the promise is unknown.
 //!
 //! The monitor keeps the history of the clients' records. On each `Saw` it searches for such an order, depth first with
 //! backtracking, and memoizes the sets of operations that lead to a dead end. Reads, and writes that nobody saw, are placed
@@ -17,72 +17,81 @@ use crate::promise::declaration::{
 };
 use crate::promise::explain::words;
 use crate::promise::handovers::Handovers;
-use crate::promise::{Case, Monitor, Promise, RecordFilter, Violation};
+use crate::promise::{Context, Monitor, Promise, RecordFilter, Violation};
 use crate::scenario::Scenario;
 use crate::trace::{Action, Kind, Outcome, Record};
 
-/// A set of operations, as bits.
-type Set = u128;
+/// A set of operations, as bits by their index in the history.
+type OpSet = u128;
 
-/// How many states the searches of a run may visit together. Each explanation has as many again.
+/// How many states all searches of a run may visit in total. Each explanation has its own budget of this size.
 const STATES_MAX: u32 = 30_000;
 
 /// The clients' history so far, and what is left of the search budget.
 #[derive(Clone, Debug)]
 pub(crate) struct Sequential {
     handovers: Handovers,
-    /// The records that say what clients did and saw. Some order explains them.
-    told: Vec<Record>,
+    /// The records of what clients did and saw. A valid order exists for them.
+    history: Vec<Record>,
     /// The operations that their clients gave up. Nobody sees a later answer to them.
     abandoned: Vec<OpId>,
     states_left: u32,
     has_given_up: bool,
-    checked: u32,
+    times_tested: u32,
 }
 
 impl Sequential {
-    /// A monitor that has seen nothing yet.
     pub fn new(scenario: &Scenario) -> Self {
         Sequential {
             handovers: Handovers::of(scenario),
-            told: Vec::new(),
+            history: Vec::new(),
             abandoned: Vec::new(),
             states_left: STATES_MAX,
             has_given_up: false,
-            checked: 0,
+            times_tested: 0,
         }
     }
 
-    /// Forgets a write that had no effect, unless somebody saw it.
-    fn forget(&mut self, op: OpId) {
-        let write = |record: &Record| written(record).filter(|(own, _)| *own == op);
-        if let Some((_, number)) = self.told.iter().find_map(write)
-            && !self.told.iter().any(|record| seen(record) == Some(number))
+    /// Removes a write that had no effect from the history, unless somebody saw it.
+    fn forget_write(&mut self, op: OpId) {
+        let write_of_op =
+            |record: &Record| invoked_write(record).filter(|(invoked, _)| *invoked == op);
+        if let Some((_, write)) = self.history.iter().find_map(write_of_op)
+            && !self
+                .history
+                .iter()
+                .any(|record| seen_write(record) == Some(write))
         {
-            self.told.retain(|record| write(record).is_none());
+            self.history.retain(|record| write_of_op(record).is_none());
         }
     }
 
-    fn judge(&mut self, answer: Record, found: &mut Vec<Vec<Record>>) {
-        self.checked += u32::from(self.told.iter().any(|it| written(it).is_some()));
-        self.told.push(answer);
-        match is_explained(&self.told, &self.handovers, &mut self.states_left) {
+    fn check_answer(&mut self, answer: Record, findings: &mut Vec<Vec<Record>>) {
+        self.times_tested += u32::from(
+            self.history
+                .iter()
+                .any(|record| invoked_write(record).is_some()),
+        );
+        self.history.push(answer);
+        match has_valid_order(&self.history, &self.handovers, &mut self.states_left) {
             Some(true) => {}
             Some(false) => {
-                found.push(self.told.clone());
-                self.told.pop();
+                findings.push(self.history.clone());
+                self.history.pop();
             }
             None => self.has_given_up = true,
         }
     }
 
-    /// Whether each copy has computed another value from the write that this answer shows.
-    fn differs(&self, answer: &Record) -> bool {
-        self.told
+    /// Whether an earlier answer showed another value for the same write, because replicas evaluated it differently.
+    fn is_second_value(&self, answer: &Record) -> bool {
+        self.history
             .iter()
             .any(|other| match (other.kind, answer.kind) {
-                (Kind::Saw { held: one, .. }, Kind::Saw { held, .. }) => {
-                    held.write.is_some() && one.write == held.write && one.value != held.value
+                (Kind::Saw { held: earlier, .. }, Kind::Saw { held, .. }) => {
+                    held.write.is_some()
+                        && earlier.write == held.write
+                        && earlier.value != held.value
                 }
                 _ => false,
             })
@@ -92,67 +101,70 @@ impl Sequential {
 impl Monitor for Sequential {
     /// Records that no order explains. The last one is the answer.
     type Finding = Vec<Record>;
-    const HEARS: RecordFilter = RecordFilter::CLIENTS;
+    const FILTER: RecordFilter = RecordFilter::CLIENTS;
 
-    fn observe(&mut self, what: &[Record], found: &mut Vec<Vec<Record>>) {
-        let record = what[0];
+    fn observe(&mut self, records: &[Record], findings: &mut Vec<Vec<Record>>) {
+        if self.has_given_up {
+            return;
+        }
+        let record = records[0];
         match record.kind {
-            _ if self.has_given_up => {}
             Kind::Saw { op, .. } if self.abandoned.contains(&op) => {}
             Kind::Saw { held, .. }
                 if matches!(held.version, Some(Version::Dotted { .. }))
-                    || self.differs(&record) =>
+                    || self.is_second_value(&record) =>
             {
                 self.has_given_up = true;
             }
-            Kind::Saw { .. } => self.judge(record, found),
+            Kind::Saw { .. } => self.check_answer(record, findings),
             Kind::Recognised { op, .. }
             | Kind::Ended {
                 op,
                 outcome: Outcome::Refused,
-            } => self.forget(op),
+            } => self.forget_write(op),
             Kind::Ended {
                 op,
                 outcome: Outcome::Unknown,
             } => self.abandoned.push(op),
-            _ => self.told.push(record),
+            _ => self.history.push(record),
         }
-        // An operation has at most three records.
-        self.has_given_up |= self.told.len() + self.abandoned.len() > 4 * Set::BITS as usize;
+        // An operation has at most three records, so a longer history has more operations than fit into an `OpSet`.
+        self.has_given_up |= self.history.len() + self.abandoned.len() > 4 * OpSet::BITS as usize;
     }
 
-    fn checked(&self) -> u32 {
-        self.checked
+    fn times_tested(&self) -> u32 {
+        self.times_tested
     }
 
     fn has_given_up(&self) -> bool {
         self.has_given_up
     }
 
-    fn explain(&self, told: &Vec<Record>, case: &Case<'_>) -> Violation {
-        let (mut needed, mut states_left) = (told.clone(), STATES_MAX);
-        let answer = told[told.len() - 1];
-        for place in (0..told.len() - 1).rev() {
-            let record = needed.remove(place);
-            if is_explained(&needed, &self.handovers, &mut states_left) != Some(false) {
-                needed.insert(place, record);
+    fn explain(&self, history: &Vec<Record>, ctx: &Context<'_>) -> Violation {
+        // Shrinks the history: drops each record without which there is still no valid order.
+        let (mut needed, mut states_left) = (history.clone(), STATES_MAX);
+        let answer = history[history.len() - 1];
+        for index in (0..history.len() - 1).rev() {
+            let record = needed.remove(index);
+            if has_valid_order(&needed, &self.handovers, &mut states_left) != Some(false) {
+                needed.insert(index, record);
             }
         }
-        let names = case.names();
-        let mut said = Vec::new();
+        let names = ctx.names();
+        let mut parts = Vec::new();
         for (client, who) in (0..).zip(&names.clients) {
-            let own = needed
+            let client_records = needed
                 .iter()
-                .filter(|record| record.kind.client().is_some_and(|it| it.0 == client));
+                .filter(|record| record.kind.client().is_some_and(|id| id.0 == client));
             let mut actions = Vec::new();
-            for record in own {
+            for record in client_records {
                 if let Kind::Invoked { op, .. } = record.kind
-                    && let Some(giver) = self.handovers.giver_of(op)
-                    && needed
-                        .iter()
-                        .any(|it| matches!(it.kind, Kind::Ended { op, .. } if op == giver))
+                    && let Some(predecessor) = self.handovers.giver_of(op)
+                    && needed.iter().any(
+                        |other| matches!(other.kind, Kind::Ended { op, .. } if op == predecessor),
+                    )
                 {
-                    let other_client = names.client(giver.client);
+                    let other_client = names.client(predecessor.client);
                     actions.push(tr!(context: "what a client did", "heard from {other_client}"));
                 }
                 actions.extend(match record.kind {
@@ -164,7 +176,7 @@ impl Monitor for Sequential {
                         Some(tr!(context: "what a client did", "wrote {write}"))
                     }
                     Kind::Saw { key, held, .. } => {
-                        let (key, value) = (names.key(key), words::shown(names, held));
+                        let (key, value) = (names.key(key), words::held_value(names, held));
                         Some(tr!(context: "what a client did", "read {key} and got {value}"))
                     }
                     _ => None,
@@ -175,22 +187,22 @@ impl Monitor for Sequential {
                     &actions,
                     &|did, did_next| tr!(context: "what a client did", "{did}, then {did_next}"),
                 );
-                said.push(words::full_stop(&words::continued(name(who), &actions)));
+                parts.push(words::full_stop(&words::continued(name(who), &actions)));
             }
         }
-        said.push(tr!("In any order that keeps each client’s own, one of these answers would be different.").to_owned());
+        parts.push(tr!("In any order that keeps each client’s own, one of these answers would be different.").to_owned());
         Violation::new(
             Promise::Sequential,
             answer.seq,
             needed.iter().map(|record| record.seq).collect(),
             tr!("No single order explains the answers").to_owned(),
-            sentences(&said),
+            sentences(&parts),
         )
     }
 }
 
 /// The operation and the write that a record begins.
-fn written(record: &Record) -> Option<(OpId, WriteId)> {
+fn invoked_write(record: &Record) -> Option<(OpId, WriteId)> {
     match record.kind {
         Kind::Invoked {
             op,
@@ -201,7 +213,7 @@ fn written(record: &Record) -> Option<(OpId, WriteId)> {
 }
 
 /// The write that a record shows to a client.
-fn seen(record: &Record) -> Option<WriteId> {
+fn seen_write(record: &Record) -> Option<WriteId> {
     match record.kind {
         Kind::Saw { held, .. } => held.write,
         _ => None,
@@ -212,29 +224,33 @@ fn seen(record: &Record) -> Option<WriteId> {
 struct Operation {
     op: OpId,
     key: KeyId,
-    wrote: Option<WriteId>,
-    /// The write that it saw.
-    source: Set,
-    /// What its client had done or heard of before.
-    after: Set,
+    write: Option<WriteId>,
+    /// For a read: the write that it saw. Empty if it found nothing.
+    source: OpSet,
+    /// The operations that must come first: those of its client, and those that were handed over to it.
+    predecessors: OpSet,
 }
 
 /// Whether some order explains these records; `None` beyond the limits. An answer whose write is not among them does not count.
-fn is_explained(told: &[Record], handovers: &Handovers, states_left: &mut u32) -> Option<bool> {
-    let mut all: Vec<Operation> = Vec::new();
+fn has_valid_order(
+    history: &[Record],
+    handovers: &Handovers,
+    states_left: &mut u32,
+) -> Option<bool> {
+    let mut operations: Vec<Operation> = Vec::new();
     // What each client has done or heard of so far, and what each hand-over carries.
-    let mut pasts: Vec<Set> = Vec::new();
-    let mut handed: Vec<(OpId, Set)> = Vec::new();
-    for record in told {
+    let mut pasts: Vec<OpSet> = Vec::new();
+    let mut handed_over: Vec<(OpId, OpSet)> = Vec::new();
+    for record in history {
         let client = usize::from(record.kind.client()?.0);
         pasts.resize(pasts.len().max(client + 1), 0);
         let past = &mut pasts[client];
-        let (op, key, wrote, source) = match record.kind {
+        let (op, key, write, source) = match record.kind {
             Kind::Invoked { op, action } => {
-                let giver = handovers.giver_of(op);
-                *past |= handed
+                let predecessor = handovers.giver_of(op);
+                *past |= handed_over
                     .iter()
-                    .find(|(of, _)| Some(*of) == giver)
+                    .find(|(sender, _)| Some(*sender) == predecessor)
                     .map_or(0, |(_, past)| *past);
                 let Action::Write { write, key, .. } = action else {
                     continue;
@@ -242,85 +258,89 @@ fn is_explained(told: &[Record], handovers: &Handovers, states_left: &mut u32) -
                 (op, key, Some(write), 0)
             }
             Kind::Saw { op, key, held, .. } => {
-                match set_of(&all, |it| it.wrote.is_some() && it.wrote == held.write) {
+                match set_of(&operations, |other| {
+                    other.write.is_some() && other.write == held.write
+                }) {
                     0 if held.write.is_some() => continue,
                     source => (op, key, None, source),
                 }
             }
             Kind::Ended { op, outcome } => {
-                *past |= set_of(&all, |it| it.op == op);
-                handed.extend(handovers.leaves(op, outcome).then_some((op, *past)));
+                *past |= set_of(&operations, |other| other.op == op);
+                handed_over.extend(handovers.leaves(op, outcome).then_some((op, *past)));
                 continue;
             }
             _ => continue,
         };
-        let (own, after) = (Set::checked_shl(1, all.len() as u32)?, *past);
-        *past |= if wrote.is_none() { own } else { 0 };
-        all.push(Operation {
+        let (bit, predecessors) = (OpSet::checked_shl(1, operations.len() as u32)?, *past);
+        *past |= if write.is_none() { bit } else { 0 };
+        operations.push(Operation {
             op,
             key,
-            wrote,
+            write,
             source,
-            after,
+            predecessors,
         });
     }
-    can_finish(&all, 0, &mut Vec::new(), states_left)
+    can_finish(&operations, 0, &mut Vec::new(), states_left)
 }
 
-fn set_of(all: &[Operation], is_in: impl Fn(&Operation) -> bool) -> Set {
-    all.iter()
+fn set_of(operations: &[Operation], is_in: impl Fn(&Operation) -> bool) -> OpSet {
+    operations
+        .iter()
         .rev()
-        .fold(0, |set, operation| set << 1 | Set::from(is_in(operation)))
+        .fold(0, |set, operation| set << 1 | OpSet::from(is_in(operation)))
 }
 
-/// Whether the other operations can follow those that are `done`. `failed` has the sets for which they can't, sorted.
+/// Whether the other operations can follow those that are `placed`. `failed` has the sets for which they can't, sorted.
 ///
 /// No write replaces a value that somebody still has to see. So the set says all that matters about the keys.
 fn can_finish(
-    all: &[Operation],
-    mut done: Set,
-    failed: &mut Vec<Set>,
+    operations: &[Operation],
+    mut placed: OpSet,
+    failed: &mut Vec<OpSet>,
     states_left: &mut u32,
 ) -> Option<bool> {
     *states_left = states_left.checked_sub(1)?;
     let choices = loop {
-        let left = || {
-            (0..all.len())
-                .map(|place| (1 << place, &all[place]))
-                .filter(|(own, _)| done & own == 0)
+        let unplaced = || {
+            (0..operations.len())
+                .map(|index| (1 << index, &operations[index]))
+                .filter(|(bit, _)| placed & bit == 0)
         };
         // The keys whose values somebody still has to see, and the writes that somebody has to see.
-        let (mut awaited, mut sources) = (KeySet::default(), 0);
-        for (_, read) in left().filter(|(_, it)| it.wrote.is_none()) {
+        let (mut pinned_keys, mut sources) = (KeySet::default(), 0);
+        for (_, read) in unplaced().filter(|(_, operation)| operation.write.is_none()) {
             sources |= read.source;
-            if read.source & !done == 0 {
-                awaited.insert(read.key);
+            if read.source & !placed == 0 {
+                pinned_keys.insert(read.key);
             }
         }
-        let is_ready = |it: &Operation| {
-            (it.after | it.source) & !done == 0 && !(it.wrote.is_some() && awaited.contains(it.key))
+        let is_ready = |operation: &Operation| {
+            (operation.predecessors | operation.source) & !placed == 0
+                && !(operation.write.is_some() && pinned_keys.contains(operation.key))
         };
-        let ready = left()
-            .filter(|(_, it)| is_ready(it))
-            .fold(0, |set: Set, (own, _)| set | own);
-        // Reads, and writes that nobody sees, close off no other way.
+        let ready = unplaced()
+            .filter(|(_, operation)| is_ready(operation))
+            .fold(0, |set: OpSet, (bit, _)| set | bit);
+        // Reads, and writes that nobody sees, can be placed at once: that rules out no order.
         if ready & !sources == 0 {
             break ready;
         }
-        done |= ready & !sources;
+        placed |= ready & !sources;
     };
-    if done.count_ones() as usize == all.len() {
+    if placed.count_ones() as usize == operations.len() {
         return Some(true);
     }
-    if failed.binary_search(&done).is_ok() {
+    if failed.binary_search(&placed).is_ok() {
         return Some(false);
     }
-    for place in (0..all.len()).filter(|place| choices >> place & 1 == 1) {
-        if can_finish(all, done | 1 << place, failed, states_left)? {
+    for index in (0..operations.len()).filter(|index| choices >> index & 1 == 1) {
+        if can_finish(operations, placed | 1 << index, failed, states_left)? {
             return Some(true);
         }
     }
-    failed.insert(failed.partition_point(|other| *other < done), done);
+    failed.insert(failed.partition_point(|other| *other < placed), placed);
     Some(false)
 }
 

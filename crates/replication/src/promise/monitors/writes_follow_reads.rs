@@ -8,7 +8,7 @@
 //!   correction counts as older than what it corrects.
 //!
 //! Only what the session itself had read counts, not what happened before that. Its own writes count too, once
-//! it had read them. Nobody needs to be told "done" for any of these writes.
+//! it had read them. None of these writes needs to be acknowledged.
 //!
 //! On `Saw`, the monitor adds the writes that the read returned to the session's dependency list in `WriteOrder`. A write
 //! depends on the list as it is when the write is `Invoked`. `WriteOrder` follows the disks, and reports at the end of a
@@ -17,7 +17,7 @@
 //!
 //! The promise is tested when a write reaches a replica, if its session had read a write to a key that the replica
 //! stores. Each pair of a write and a replica counts once. It breaks the promise at most once: when the write arrives,
-//! or later, when the replica loses what the session had read. A write in the wrong place of the store's order breaks
+//! or later, when the replica loses what the session had read. A write that the store's order puts too early breaks
 //! the promise once, when its version first shows, and not again at the replicas that it reaches. If a read returned
 //! siblings, the session has read each of them. If it returned a merged value, the session has read all writes in it.
 
@@ -25,10 +25,9 @@ use text::{msg, tr};
 
 use crate::primitives::in_place::clone_in_place;
 use crate::promise::declaration::{Declaration, Declared, EFFECT_BEFORE_CAUSE, GlossaryEntry};
-use crate::promise::explain::evidence::in_order;
-use crate::promise::explain::words;
-use crate::promise::monitors::write_order::{Earlier, Finding, WriteOrder, Wrong};
-use crate::promise::{Case, Monitor, Promise, RecordFilter, Violation, read_value};
+use crate::promise::explain::{sorted_unique, words};
+use crate::promise::monitors::write_order::{Anomaly, Dependency, Finding, WriteOrder};
+use crate::promise::{Context, Monitor, Promise, RecordFilter, Violation, read_value};
 use crate::scenario::Scenario;
 use crate::trace::{Kind, Record};
 
@@ -41,7 +40,6 @@ pub(crate) struct WritesFollowReads {
 clone_in_place!(WritesFollowReads: write_order);
 
 impl WritesFollowReads {
-    /// A monitor that has seen nothing yet.
     pub fn new(scenario: &Scenario) -> Self {
         WritesFollowReads {
             write_order: WriteOrder::new(scenario),
@@ -51,78 +49,74 @@ impl WritesFollowReads {
 
 impl Monitor for WritesFollowReads {
     type Finding = Finding;
-    const HEARS: RecordFilter = RecordFilter::CLIENTS.and(RecordFilter::DISKS);
+    const FILTER: RecordFilter = RecordFilter::CLIENTS.union(RecordFilter::DISKS);
 
-    fn observe(&mut self, what: &[Record], found: &mut Vec<Finding>) {
+    fn observe(&mut self, records: &[Record], findings: &mut Vec<Finding>) {
         debug_assert!(
-            found.is_empty(),
+            findings.is_empty(),
             "what is found is found at the end of a moment"
         );
-        self.write_order.observe(what);
-        if let Kind::Saw { op, key, .. } = what[0].kind {
-            for saw in what {
-                if let Some(held) = read_value::held_in(saw)
-                    && let (Some(write), Some(version)) = (held.write, held.version)
-                {
-                    let earlier = Earlier {
-                        write,
-                        key,
-                        version,
-                        by: saw.seq,
-                        invoked: None,
-                        again: None,
-                    };
-                    self.write_order.learn(op.client, earlier);
-                }
+        self.write_order.observe(records);
+        if let Kind::Saw { op, key, .. } = records[0].kind {
+            for (write, version, seq) in read_value::writes(records) {
+                let dependency = Dependency {
+                    write,
+                    key,
+                    version,
+                    learnt_at: seq,
+                    invoked: None,
+                    retry: None,
+                };
+                self.write_order.add_dependency(op.client, dependency);
             }
         }
     }
 
-    fn settle(&mut self, found: &mut Vec<Finding>) {
-        self.write_order.settle(found);
+    fn settle(&mut self, findings: &mut Vec<Finding>) {
+        self.write_order.settle(findings);
     }
 
-    fn checked(&self) -> u32 {
-        self.write_order.checked
+    fn times_tested(&self) -> u32 {
+        self.write_order.times_tested
     }
 
-    fn explain(&self, finding: &Finding, case: &Case<'_>) -> Violation {
+    fn explain(&self, finding: &Finding, ctx: &Context<'_>) -> Violation {
         let mut evidence = vec![finding.at];
         let mut title = String::new();
         let mut sentence = String::new();
-        if let Some((client, invoked)) = self.write_order.later(finding)
-            && let Some(earlier) = self.write_order.earlier(finding)
-            && let Some(saw) = case.record(earlier.by)
+        if let Some((client, invoked)) = self.write_order.writer(finding)
+            && let Some(earlier) = self.write_order.violated_dependency(finding)
+            && let Some(saw) = ctx.record(earlier.learnt_at)
             && let Some(held) = read_value::held_in(saw)
         {
-            let names = case.names();
+            let names = ctx.names();
             let name = names.client(client);
-            evidence.extend([earlier.by, invoked]);
-            title = match finding.wrong {
-                Wrong::Without { node, .. } => {
+            evidence.extend([earlier.learnt_at, invoked]);
+            title = match finding.anomaly {
+                Anomaly::MissingDependency { node, .. } => {
                     let replica = names.node(node);
                     tr!("{replica} has {name}’s change, but not what {name} had read before")
                 }
-                Wrong::Misplaced { .. } => {
+                Anomaly::Misordered { .. } => {
                     tr!("{name}’s change counts as older than what {name} had read before")
                 }
             };
             sentence = tr!(
                 "{name} read {key} = {value} at {time}, and at {later_time} wrote {write}. {next_sentences}",
                 key = names.key(earlier.key),
-                value = words::shown(names, held),
-                time = words::moment(saw.at),
-                later_time = words::moment(case.at(invoked)),
-                write = case.write_in_words(finding.later, invoked),
+                value = words::held_value(names, held),
+                time = words::time(saw.at),
+                later_time = words::time(ctx.time_of(invoked)),
+                write = ctx.describe_write(finding.write, invoked),
                 next_sentences =
                     self.write_order
-                        .describe_finding(case, finding, earlier, &mut evidence)
+                        .describe_finding(ctx, finding, earlier, &mut evidence)
             );
         }
         Violation::new(
             Promise::WritesFollowReads,
             finding.at,
-            in_order(evidence),
+            sorted_unique(evidence),
             title,
             sentence,
         )

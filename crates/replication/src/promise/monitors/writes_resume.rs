@@ -1,7 +1,7 @@
 //! Writes resume: once there is a new leader, a client's writes are not refused for long.
 //!
-//! It is broken by a refused write that began a second or more after the client's first refusal under this leader, if
-//! the client has heard no "done" between the two. A write that gets no answer proves nothing.
+//! The promise is broken by a refused write that began a second or more after the client's first refusal under this leader,
+//! if none of its writes was acknowledged between the two. A write that gets no answer proves nothing.
 //!
 //! The monitor keeps each partition's new leader, from its `Promoted` record (epoch 2 or later) until it crashes, and the
 //! first refusal for each client and partition. It checks a write on `Ended`, if the write began after that promotion. An
@@ -14,10 +14,9 @@ use text::{msg, tr};
 use crate::primitives::ids::{NodeId, PartitionId, Place, WriteId};
 use crate::primitives::time::SimTime;
 use crate::promise::declaration::{Declaration, Declared, GlossaryEntry};
-use crate::promise::explain::evidence::in_order;
-use crate::promise::explain::words;
+use crate::promise::explain::{sorted_unique, words};
 use crate::promise::sessions::Sessions;
-use crate::promise::{Case, Monitor, Promise, RecordFilter, Violation};
+use crate::promise::{Context, Monitor, Promise, RecordFilter, Violation};
 use crate::scenario::Scenario;
 use crate::trace::{Action, Kind, Outcome, Record, Seq};
 
@@ -30,12 +29,12 @@ pub(crate) struct WritesResume {
     partition_by_key: Vec<PartitionId>,
     sessions: Sessions,
     /// By client: when its open operation began.
-    began: Vec<SimTime>,
-    /// By partition: the successor of a leader, and its promotion, until it crashes.
-    successors: Vec<Option<(NodeId, Seq)>>,
-    /// By client and partition: its first refusal since that promotion and its last "done".
-    first: Vec<Option<Refusal>>,
-    checked: u32,
+    invoked_at: Vec<SimTime>,
+    /// By partition: the leader after a failover, and the record of its promotion, until it crashes.
+    new_leaders: Vec<Option<(NodeId, Seq)>>,
+    /// By client and partition: the first refusal since that promotion and since the client's last acknowledged write.
+    first_refusals: Vec<Option<Refusal>>,
+    times_tested: u32,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -46,7 +45,7 @@ struct Refusal {
     at: SimTime,
 }
 
-/// A write that was still refused.
+/// A client's writes were still refused after the grace period.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Finding {
     leader: NodeId,
@@ -56,42 +55,41 @@ pub(crate) struct Finding {
 }
 
 impl WritesResume {
-    /// A monitor that has seen nothing yet.
     pub fn new(scenario: &Scenario) -> Self {
         let (clients, structure) = (scenario.clients.len(), &scenario.structure);
         let partitions = usize::from(structure.partitions.max(1));
         WritesResume {
             partition_by_key: structure.partition_by_key.clone(),
             sessions: Sessions::new(clients),
-            began: vec![SimTime::ZERO; clients],
-            successors: vec![None; partitions],
-            first: vec![None; clients * partitions],
-            checked: 0,
+            invoked_at: vec![SimTime::ZERO; clients],
+            new_leaders: vec![None; partitions],
+            first_refusals: vec![None; clients * partitions],
+            times_tested: 0,
         }
     }
 }
 
 impl Monitor for WritesResume {
     type Finding = Finding;
-    const HEARS: RecordFilter = RecordFilter::CLIENTS.and(RecordFilter::DISKS);
+    const FILTER: RecordFilter = RecordFilter::CLIENTS.union(RecordFilter::DISKS);
 
-    fn observe(&mut self, what: &[Record], found: &mut Vec<Finding>) {
-        let record = &what[0];
+    fn observe(&mut self, records: &[Record], findings: &mut Vec<Finding>) {
+        let record = &records[0];
         match record.kind {
             Kind::Promoted {
                 node,
                 partition,
                 epoch: 2..,
                 ..
-            } => self.successors[usize::from(partition.0)] = Some((node, record.seq)),
+            } => self.new_leaders[usize::from(partition.0)] = Some((node, record.seq)),
             Kind::Crashed { node, .. } => {
-                for successor in &mut self.successors {
-                    successor.take_if(|(leader, _)| *leader == node);
+                for new_leader in &mut self.new_leaders {
+                    new_leader.take_if(|(leader, _)| *leader == node);
                 }
             }
             Kind::Invoked { op, action } => {
                 self.sessions.begin(op, action, record.seq);
-                self.began[usize::from(op.client.0)] = record.at;
+                self.invoked_at[usize::from(op.client.0)] = record.at;
             }
             Kind::Ended { op, outcome } => {
                 let Some(open) = self.sessions.end(op) else {
@@ -102,12 +100,12 @@ impl Monitor for WritesResume {
                 };
                 let client = usize::from(op.client.0);
                 let partition = usize::from(self.partition_by_key[usize::from(key.0)].0);
-                let successor = self.successors[partition];
-                let Some((leader, promoted)) = successor.filter(|(_, seq)| *seq < open.invoked)
+                let new_leader = self.new_leaders[partition];
+                let Some((leader, promoted)) = new_leader.filter(|(_, seq)| *seq < open.invoked)
                 else {
                     return;
                 };
-                let first = &mut self.first[client * self.successors.len() + partition];
+                let first = &mut self.first_refusals[client * self.new_leaders.len() + partition];
                 first.take_if(|first| first.invoked < promoted);
                 match outcome {
                     Outcome::Written { .. } => *first = None,
@@ -119,8 +117,8 @@ impl Monitor for WritesResume {
                             at: record.at,
                         };
                         let first = *first.get_or_insert(last);
-                        if self.began[client] >= first.at.after_us(GRACE_US) {
-                            found.push(Finding {
+                        if self.invoked_at[client] >= first.at.after_us(GRACE_US) {
+                            findings.push(Finding {
                                 leader,
                                 promoted,
                                 first,
@@ -130,32 +128,34 @@ impl Monitor for WritesResume {
                     }
                     _ => return,
                 }
-                self.checked += 1;
+                self.times_tested += 1;
             }
             _ => {}
         }
     }
 
-    fn checked(&self) -> u32 {
-        self.checked
+    fn times_tested(&self) -> u32 {
+        self.times_tested
     }
 
-    fn explain(&self, finding: &Finding, case: &Case<'_>) -> Violation {
-        let (first, last, names) = (finding.first, finding.last, case.names());
+    fn explain(&self, finding: &Finding, ctx: &Context<'_>) -> Violation {
+        let (first, last, names) = (finding.first, finding.last, ctx.names());
         let mut evidence = vec![finding.promoted, first.invoked, first.ended];
         evidence.extend([last.invoked, last.ended]);
-        let client = case.record(last.ended).and_then(|it| it.kind.client());
+        let client = ctx
+            .record(last.ended)
+            .and_then(|record| record.kind.client());
         let client = client.map_or("", |client| names.client(client));
         let promoted = tr!(
             "{replica} became leader at {time}.",
             replica = names.node(finding.leader),
-            time = words::moment(case.at(finding.promoted))
+            time = words::time(ctx.time_of(finding.promoted))
         );
-        let (write, time) = (words::chip(first.write), words::moment(first.at));
-        let (later_write, later_time) = (words::chip(last.write), words::moment(last.at));
-        let refused = match refuser(case, last.ended) {
-            Some((node, way)) => {
-                evidence.extend(way);
+        let (write, time) = (words::write_label(first.write), words::time(first.at));
+        let (later_write, later_time) = (words::write_label(last.write), words::time(last.at));
+        let refused = match refusing_replica(ctx, last.ended) {
+            Some((node, route)) => {
+                evidence.extend(route);
                 tr!(
                     "{client}’s write {write} was refused at {time}, and {later_write} was still refused by {replica} at {later_time}.",
                     replica = names.node(node)
@@ -168,7 +168,7 @@ impl Monitor for WritesResume {
         Violation::new(
             Promise::WritesResume,
             last.ended,
-            in_order(evidence),
+            sorted_unique(evidence),
             tr!("{client} still can’t write"),
             sentences(&[promoted, refused]),
         )
@@ -176,9 +176,9 @@ impl Monitor for WritesResume {
 }
 
 /// The replica whose message ended an operation, with the sending and the delivery of that message.
-fn refuser(case: &Case<'_>, ended: Seq) -> Option<(NodeId, [Seq; 2])> {
-    let delivered = case.record(case.record(ended)?.cause?)?;
-    let sent = case.record(delivered.cause?)?;
+fn refusing_replica(ctx: &Context<'_>, ended: Seq) -> Option<(NodeId, [Seq; 2])> {
+    let delivered = ctx.record(ctx.record(ended)?.cause?)?;
+    let sent = ctx.record(delivered.cause?)?;
     match sent.kind {
         Kind::Sent {
             from: Place::Node(node),

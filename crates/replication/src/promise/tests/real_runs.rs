@@ -8,7 +8,7 @@ use crate::primitives::ids::{KeyId, NodeId, OpId, PartitionId, Place, Position, 
 use crate::primitives::time::SimTime;
 use crate::promise::monitors::linearizable::linearizable;
 use crate::promise::tests::histories::assert_sound;
-use crate::promise::watch::together;
+use crate::promise::together;
 use crate::promise::{Judgement, Promise, State, Violation, Watch};
 use crate::run;
 use crate::scenario::{Intervention, ProtocolKind, Scenario};

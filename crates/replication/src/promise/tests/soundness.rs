@@ -241,7 +241,7 @@ impl Known {
                 }
                 Kind::Skewed { node, by_us } => {
                     known.node(node, scenario);
-                    let by = words::span(by_us.unsigned_abs()).to_string();
+                    let by = words::duration(by_us.unsigned_abs()).to_string();
                     known.spans.push(by);
                 }
                 Kind::Conflict {
@@ -273,7 +273,7 @@ impl Known {
             known.spans.extend(
                 moments
                     .iter()
-                    .map(|later| words::span(later.saturating_sub(*earlier)).to_string()),
+                    .map(|later| words::duration(later.saturating_sub(*earlier)).to_string()),
             );
         }
         known
@@ -290,7 +290,7 @@ impl Known {
             });
         for path in set.chain([&scenario.settings]).flat_map(|set| &set.paths) {
             self.names.push(path.name.clone());
-            let spans = path.max_us.map(|us| words::span(us).to_string());
+            let spans = path.max_us.map(|us| words::duration(us).to_string());
             self.spans.extend(spans);
             let entries = path.max_entries.map(|entries| entries.to_string());
             self.numbers.extend(entries);
@@ -320,7 +320,7 @@ impl Known {
     }
 
     fn chip(&mut self, write: WriteId) {
-        self.chips.push(words::chip(write).to_string());
+        self.chips.push(words::write_label(write).to_string());
     }
 }
 

@@ -1,4 +1,4 @@
-//! Finds the staleness budget of each read.
+//! Finds the staleness budget of each read. A budget belongs to a read path: a named kind of read in the scenario's settings.
 
 use crate::primitives::ids::OpId;
 use crate::primitives::time::SimTime;
@@ -10,52 +10,52 @@ use crate::scenario::{
 /// The budget of a read.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Budget {
-    /// The read path.
+    /// The index of the read path.
     pub path: u8,
-    /// How long ago a missing write may have been acknowledged at most.
+    /// The greatest age of an acknowledged write that the read may miss.
     pub max_us: Option<u64>,
-    /// How many acknowledged writes may be missing at most.
+    /// How many acknowledged writes the read may miss.
     pub max_entries: Option<u32>,
     /// Whether a single replica answers.
-    pub one_answers: bool,
+    pub is_single_replica: bool,
 }
 
 /// All budgets of a scenario.
 #[derive(Clone, Debug)]
 pub(super) struct Budgets {
-    /// The terms of each period, in order of time. If several begin at the same moment, the last one counts.
-    terms: Vec<Terms>,
-    /// By client: what each step of its list asks for. Empty for a random client.
-    planned: Vec<Vec<Asks>>,
-    /// By client: what its scripted operations ask for, in order.
-    scripted: Vec<Vec<Asks>>,
+    /// In order of time. If several begin at the same moment, the last one counts.
+    periods: Vec<Period>,
+    /// By client: the options of each step of its list. Empty for a random client.
+    planned: Vec<Vec<ReadOptions>>,
+    /// By client: the options of its scripted operations, in order.
+    scripted: Vec<Vec<ReadOptions>>,
 }
 
-/// The read paths that apply from a moment on.
+/// The read settings that apply from a moment on.
 #[derive(Clone, Debug)]
-struct Terms {
+struct Period {
     from: SimTime,
     /// Empty if nothing is promised.
     paths: Vec<ReadPath>,
     /// How many copies answer a read that does not set a number itself. Always 1 in systems with leaders.
-    answer: u8,
+    read_quorum: u8,
 }
 
-/// What an operation asks for.
+/// The read path and the quorum that an operation asks for.
 #[derive(Clone, Copy, Debug, Default)]
-struct Asks {
+struct ReadOptions {
     path: u8,
     quorum: Option<u8>,
 }
 
-impl Asks {
-    fn of(act: &Act) -> Self {
+impl ReadOptions {
+    fn from_act(act: &Act) -> Self {
         match act.deed {
-            ClientOperation::Read(_) => Asks {
+            ClientOperation::Read(_) => ReadOptions {
                 path: act.path,
                 quorum: act.quorum,
             },
-            ClientOperation::Write(..) => Asks::default(),
+            ClientOperation::Write(..) => ReadOptions::default(),
         }
     }
 }
@@ -63,20 +63,20 @@ impl Asks {
 impl Budgets {
     /// Reads the budgets from a scenario.
     pub fn new(scenario: &Scenario) -> Self {
-        let are_written = scenario.document.pointer("/reads/paths").is_some();
-        let terms = |from: SimTime, settings: &Settings| {
-            let are_set = are_written
+        let document_has_paths = scenario.document.pointer("/reads/paths").is_some();
+        let period = |from: SimTime, settings: &Settings| {
+            let has_budgets = document_has_paths
                 || matches!(settings.reads, ReadPolicy::LagBudget { .. })
                 || settings.paths != scenario.settings.paths;
             let leaderless = scenario.structure.kind == ProtocolKind::Leaderless;
-            Terms {
+            Period {
                 from,
-                paths: if are_set {
+                paths: if has_budgets {
                     settings.paths.clone()
                 } else {
                     Vec::new()
                 },
-                answer: match settings.read_quorum {
+                read_quorum: match settings.read_quorum {
                     _ if !leaderless => 1,
                     QuorumScope::All => settings.r,
                     // More than one copy may answer.
@@ -85,31 +85,34 @@ impl Budgets {
             }
         };
         let mut budgets = Budgets {
-            terms: vec![terms(SimTime::ZERO, &scenario.settings)],
+            periods: vec![period(SimTime::ZERO, &scenario.settings)],
             planned: Vec::new(),
             scripted: Vec::new(),
         };
         for entry in &scenario.script {
             if let Intervention::Set(settings) = &entry.does {
-                budgets.terms.push(terms(entry.at, settings));
+                budgets.periods.push(period(entry.at, settings));
             }
         }
-        budgets
-            .terms
-            .dedup_by(|next, before| (&next.paths, next.answer) == (&before.paths, before.answer));
+        budgets.periods.dedup_by(|next, previous| {
+            (&next.paths, next.read_quorum) == (&previous.paths, previous.read_quorum)
+        });
         if !budgets.are_set() {
             return budgets;
         }
         for plan in &scenario.clients {
             budgets.planned.push(match &plan.does {
-                Does::Steps(steps) => steps.iter().map(|step| Asks::of(&step.act)).collect(),
+                Does::Steps(steps) => steps
+                    .iter()
+                    .map(|step| ReadOptions::from_act(&step.act))
+                    .collect(),
                 Does::Random { .. } => Vec::new(),
             });
         }
         budgets.scripted = vec![Vec::new(); scenario.clients.len()];
         for entry in &scenario.script {
             if let Intervention::Do { client, act } = &entry.does {
-                budgets.scripted[usize::from(client.0)].push(Asks::of(act));
+                budgets.scripted[usize::from(client.0)].push(ReadOptions::from_act(act));
             }
         }
         budgets
@@ -117,27 +120,27 @@ impl Budgets {
 
     /// Whether anything is promised at any time.
     pub fn are_set(&self) -> bool {
-        self.terms.iter().any(|terms| !terms.paths.is_empty())
+        self.periods.iter().any(|period| !period.paths.is_empty())
     }
 
     /// The budget of a read that is invoked now; `None` if nothing is promised.
-    pub fn of(&self, op: OpId, now: SimTime) -> Option<Budget> {
+    pub fn of_read(&self, op: OpId, now: SimTime) -> Option<Budget> {
         let client = usize::from(op.client.0);
-        let asks = match op.number.checked_sub(OpId::SCRIPTED) {
+        let options = match op.number.checked_sub(OpId::SCRIPTED) {
             Some(number) => self.scripted[client].get(number as usize),
             None => self.planned[client].get(op.number as usize),
         };
-        let asks = asks.copied().unwrap_or_default();
+        let options = options.copied().unwrap_or_default();
         // The script acts before everything else that happens at the same moment.
-        let terms = self.terms.iter().rfind(|terms| terms.from <= now)?;
-        let path = terms.paths.get(usize::from(asks.path))?;
+        let period = self.periods.iter().rfind(|period| period.from <= now)?;
+        let path = period.paths.get(usize::from(options.path))?;
         Some(Budget {
-            path: asks.path,
+            path: options.path,
             max_us: path.max_us,
             max_entries: path.max_entries,
-            one_answers: match asks.quorum {
+            is_single_replica: match options.quorum {
                 Some(quorum) => quorum == 1,
-                None => terms.answer == 1,
+                None => period.read_quorum == 1,
             },
         })
     }

@@ -31,13 +31,14 @@ use text::{msg, tr, trn};
 use crate::primitives::ids::{ClientId, Held, KeyId, NodeId, OpId, Vector, Version, WriteId};
 use crate::primitives::time::SimTime;
 use crate::promise::declaration::{Declaration, Declared, GlossaryEntry, WRONG_ANSWER};
-use crate::promise::explain::answer::Lacking;
-use crate::promise::explain::cause::{Missing, Since};
-use crate::promise::explain::evidence::{Look, in_order};
-use crate::promise::explain::words;
+use crate::promise::explain::cause::RelativeTo;
+use crate::promise::explain::lookups::Lookup;
+use crate::promise::explain::missing::MissingWrite;
+use crate::promise::explain::stale_read::StaleReplicas;
+use crate::promise::explain::{sorted_unique, words};
 use crate::promise::monitors::bounded_staleness::budgets::{Budget, Budgets};
-use crate::promise::read_value::{self, Shown};
-use crate::promise::{Case, Monitor, Promise, RecordFilter, Violation};
+use crate::promise::read_value::{self, SawRange};
+use crate::promise::{Context, Monitor, Promise, RecordFilter, Violation};
 use crate::scenario::Scenario;
 use crate::trace::{Action, Kind, Record, Seq};
 
@@ -53,19 +54,19 @@ const NAMED_MAX: usize = 3;
 pub(crate) struct BoundedStaleness {
     budgets: Budgets,
     /// By client: its open read, if that has a budget.
-    reads: Vec<Option<Reading>>,
+    reads: Vec<Option<OpenRead>>,
     /// By client: each lookup of a key for its open read, in order.
-    looks: Vec<Vec<Looked>>,
+    lookups: Vec<Vec<ServedKey>>,
     /// By write, from #1: its key and invocation, until it is acknowledged.
-    open: Vec<Option<(KeyId, Seq)>>,
+    unacked: Vec<Option<(KeyId, Seq)>>,
     /// By key: the acknowledged writes, in order.
     acked: Vec<Vec<Acked>>,
-    checked: u32,
+    times_tested: u32,
 }
 
 /// An open read.
 #[derive(Clone, Copy, Debug)]
-struct Reading {
+struct OpenRead {
     op: OpId,
     invoked: Seq,
     budget: Budget,
@@ -73,7 +74,7 @@ struct Reading {
 
 /// A replica's lookup of a key.
 #[derive(Clone, Copy, Debug)]
-struct Looked {
+struct ServedKey {
     node: NodeId,
     key: KeyId,
     held: Held,
@@ -91,63 +92,63 @@ struct Acked {
     at: SimTime,
     /// The newest version among this write and all earlier ones, if versions have one order.
     newest: Option<Version>,
-    /// Version vectors: covers the dots of this write and all earlier ones, and perhaps more.
+    /// With version vectors: a vector that covers the dots of this write and all earlier ones, and perhaps more.
     dots: Vector,
 }
 
 /// An answer that was too stale.
 #[derive(Clone, Debug)]
 pub(crate) struct Finding {
+    /// The invocation of the read.
     read: Seq,
     key: KeyId,
     budget: Budget,
-    look: Looked,
-    shown: Shown,
+    lookup: ServedKey,
+    shown: SawRange,
     /// One write that is too old to be missing, or one write more than may be missing.
     missing: SmallVec<Acked, 1>,
 }
 
 impl BoundedStaleness {
-    /// A monitor that has seen nothing yet.
     pub fn new(scenario: &Scenario) -> Self {
         let (clients, keys) = (scenario.clients.len(), usize::from(scenario.structure.keys));
         BoundedStaleness {
             budgets: Budgets::new(scenario),
             reads: vec![None; clients],
-            looks: vec![Vec::new(); clients],
-            open: Vec::new(),
+            lookups: vec![Vec::new(); clients],
+            unacked: Vec::new(),
             acked: vec![Vec::new(); keys],
-            checked: 0,
+            times_tested: 0,
         }
     }
 
-    fn invoke(&mut self, op: OpId, action: Action, record: &Record) {
+    fn on_invoked(&mut self, op: OpId, action: Action, record: &Record) {
         let client = usize::from(op.client.0);
         self.reads[client] = None;
         match action {
             Action::Read { .. } => {
-                self.looks[client].clear();
-                let (seq, budget) = (record.seq, self.budgets.of(op, record.at));
-                self.reads[client] = budget.map(|budget| Reading {
+                self.lookups[client].clear();
+                let budget = self.budgets.of_read(op, record.at);
+                self.reads[client] = budget.map(|budget| OpenRead {
                     op,
-                    invoked: seq,
+                    invoked: record.seq,
                     budget,
                 });
             }
             Action::Write { write, key, .. } => {
                 let number = write.0 as usize;
-                if self.open.len() < number {
-                    self.open.resize(number, None);
+                if self.unacked.len() < number {
+                    self.unacked.resize(number, None);
                 }
-                self.open[number - 1] = Some((key, record.seq));
+                self.unacked[number - 1] = Some((key, record.seq));
             }
         }
     }
 
-    /// A leader or coordinator acknowledges a write, perhaps not for the first time.
-    fn acknowledge(&mut self, write: WriteId, version: Version, record: &Record) {
-        let open = self.open.get_mut(write.0 as usize - 1);
-        let Some((key, invoked)) = open.and_then(Option::take) else {
+    /// Handles an acknowledgement by a leader or coordinator. Only the first one of a write counts.
+    fn on_acknowledged(&mut self, write: WriteId, version: Version, record: &Record) {
+        let unacked = self.unacked.get_mut(write.0 as usize - 1);
+        let Some((key, invoked)) = unacked.and_then(Option::take) else {
             return;
         };
         let acked = &mut self.acked[usize::from(key.0)];
@@ -181,14 +182,14 @@ impl BoundedStaleness {
         });
     }
 
-    /// Judges an answer.
-    fn judge(&mut self, what: &[Record], found: &mut Vec<Finding>) {
+    /// Checks what a read returned for one key against the read's budget.
+    fn check_answer(&mut self, records: &[Record], findings: &mut Vec<Finding>) {
         let Kind::Saw {
             op,
             key,
             from,
             held,
-        } = what[0].kind
+        } = records[0].kind
         else {
             return;
         };
@@ -196,45 +197,53 @@ impl BoundedStaleness {
         let Some(read) = self.reads[client].filter(|read| read.op == op) else {
             return;
         };
-        let mut looks = self.looks[client].iter().filter(|look| look.key == key);
+        let mut lookups = self.lookups[client]
+            .iter()
+            .filter(|lookup| lookup.key == key);
         // If a request arrives twice, the replica answers twice. It may even look the key up again after the
         // answer.
-        let look = if read.budget.one_answers {
-            looks.find(|look| look.node == from && look.held == held)
+        let lookup = if read.budget.is_single_replica {
+            lookups.find(|lookup| lookup.node == from && lookup.held == held)
         } else {
-            looks.next()
+            lookups.next()
         };
-        let Some(look) = look.copied() else {
+        let Some(lookup) = lookup.copied() else {
             return;
         };
         let acked = &self.acked[usize::from(key.0)];
-        let acked = &acked[..acked.partition_point(|acked| acked.seq < look.seq)];
-        let old = read.budget.max_us.map_or(0, |max_us| {
-            acked.partition_point(|acked| look.at.since_us(acked.at) > max_us)
+        let acked = &acked[..acked.partition_point(|acked| acked.seq < lookup.seq)];
+        let overdue = read.budget.max_us.map_or(0, |max_us| {
+            acked.partition_point(|acked| lookup.at.since_us(acked.at) > max_us)
         });
-        let entries = read.budget.max_entries.map(|entries| entries as usize);
-        let too_many = entries.is_some_and(|entries| acked.len() > entries);
-        if old == 0 && !too_many {
+        let max_entries = read
+            .budget
+            .max_entries
+            .map(|max_entries| max_entries as usize);
+        let too_many = max_entries.is_some_and(|max_entries| acked.len() > max_entries);
+        if overdue == 0 && !too_many {
             return;
         }
-        self.checked += 1;
-        let answer = Answer::of(what);
+        self.times_tested += 1;
+        let answer = ReadResult::new(records);
         let mut missing: SmallVec<Acked, 1> = SmallVec::new();
-        if !answer.has_all(&acked[..old]) {
-            missing.extend(answer.lacks(&acked[..old]).next());
-        } else if let Some(entries) = entries.filter(|_| too_many && !answer.has_all(acked)) {
-            missing.extend(answer.lacks(acked).take(entries + 1));
-            if missing.len() <= entries {
+        if !answer.has_all(&acked[..overdue]) {
+            missing.extend(answer.missed(&acked[..overdue]).next());
+        } else if let Some(max_entries) = max_entries
+            && too_many
+            && !answer.has_all(acked)
+        {
+            missing.extend(answer.missed(acked).take(max_entries + 1));
+            if missing.len() <= max_entries {
                 missing.clear();
             }
         }
         if !missing.is_empty() {
-            found.push(Finding {
+            findings.push(Finding {
                 read: read.invoked,
                 key,
                 budget: read.budget,
-                look,
-                shown: Shown::of(what),
+                lookup,
+                shown: SawRange::new(records),
                 missing,
             });
         }
@@ -242,16 +251,16 @@ impl BoundedStaleness {
 }
 
 /// What a read returned for a key.
-struct Answer<'a> {
-    saws: &'a [Record],
+struct ReadResult<'a> {
+    saw_records: &'a [Record],
     /// Dots that the answer certainly has. Whether it has others is checked one by one.
     dots: Vector,
 }
 
-impl<'a> Answer<'a> {
-    fn of(saws: &'a [Record]) -> Self {
+impl<'a> ReadResult<'a> {
+    fn new(saw_records: &'a [Record]) -> Self {
         let mut dots = Vector::default();
-        let versions = || read_value::held(saws).filter_map(|held| held.version);
+        let versions = || read_value::held(saw_records).filter_map(|held| held.version);
         for version in versions() {
             if let Version::Dotted { seen, .. } = version {
                 dots.join(&seen);
@@ -264,47 +273,49 @@ impl<'a> Answer<'a> {
                 dots.cover(dot);
             }
         }
-        Answer { saws, dots }
+        ReadResult { saw_records, dots }
     }
 
-    /// Whether it misses none of these writes.
+    /// Whether the read misses none of these writes.
     fn has_all(&self, acked: &[Acked]) -> bool {
         let Some(last) = acked.last() else {
             return true;
         };
         match last.newest {
-            Some(newest) => read_value::covers(self.saws, newest),
-            None => self.dots.covers_all(&last.dots) || self.lacks(acked).next().is_none(),
+            Some(newest) => read_value::covers(self.saw_records, newest),
+            None => self.dots.covers_all(&last.dots) || self.missed(acked).next().is_none(),
         }
     }
 
-    /// The writes that it misses.
-    fn lacks(&self, acked: &[Acked]) -> impl Iterator<Item = Acked> {
+    /// The writes among these that the read misses.
+    fn missed(&self, acked: &[Acked]) -> impl Iterator<Item = Acked> {
         // If versions have one order, the answer misses nothing as long as it covers the newest write so far.
-        let has = |acked: &Acked| {
+        let is_covered = |acked: &Acked| {
             let newest = acked.newest;
-            newest.is_some_and(|newest| read_value::covers(self.saws, newest))
+            newest.is_some_and(|newest| read_value::covers(self.saw_records, newest))
         };
-        let rest = acked[acked.partition_point(has)..].iter();
-        rest.filter(|acked| !read_value::covers(self.saws, acked.version))
+        let rest = acked[acked.partition_point(is_covered)..].iter();
+        rest.filter(|acked| !read_value::covers(self.saw_records, acked.version))
             .copied()
     }
 }
 
 impl Monitor for BoundedStaleness {
     type Finding = Finding;
-    const HEARS: RecordFilter = RecordFilter::CLIENTS
-        .and(RecordFilter::DONE)
-        .and(RecordFilter::SERVED);
+    const FILTER: RecordFilter = RecordFilter::CLIENTS
+        .union(RecordFilter::ACKS)
+        .union(RecordFilter::SERVED);
 
-    fn observe(&mut self, what: &[Record], found: &mut Vec<Finding>) {
+    fn observe(&mut self, records: &[Record], findings: &mut Vec<Finding>) {
         if self.is_idle() {
             return;
         }
-        let record = &what[0];
+        let record = &records[0];
         match record.kind {
-            Kind::Invoked { op, action } => self.invoke(op, action, record),
-            Kind::Acknowledged { write, version, .. } => self.acknowledge(write, version, record),
+            Kind::Invoked { op, action } => self.on_invoked(op, action, record),
+            Kind::Acknowledged { write, version, .. } => {
+                self.on_acknowledged(write, version, record)
+            }
             Kind::Served {
                 node,
                 op,
@@ -313,7 +324,7 @@ impl Monitor for BoundedStaleness {
             } => {
                 let client = usize::from(op.client.0);
                 if self.reads[client].is_some_and(|read| read.op == op) {
-                    self.looks[client].push(Looked {
+                    self.lookups[client].push(ServedKey {
                         node,
                         key,
                         held,
@@ -322,7 +333,7 @@ impl Monitor for BoundedStaleness {
                     });
                 }
             }
-            Kind::Saw { .. } => self.judge(what, found),
+            Kind::Saw { .. } => self.check_answer(records, findings),
             Kind::Ended { op, .. } => {
                 let read = &mut self.reads[usize::from(op.client.0)];
                 *read = read.filter(|read| read.op != op);
@@ -335,66 +346,66 @@ impl Monitor for BoundedStaleness {
         !self.budgets.are_set()
     }
 
-    fn checked(&self) -> u32 {
-        self.checked
+    fn times_tested(&self) -> u32 {
+        self.times_tested
     }
 
-    fn explain(&self, finding: &Finding, case: &Case<'_>) -> Violation {
+    fn explain(&self, finding: &Finding, ctx: &Context<'_>) -> Violation {
         let Finding {
             read,
             key,
             budget,
-            look,
+            lookup,
             shown,
             ref missing,
         } = *finding;
-        let (names, oldest) = (case.names(), missing[0]);
-        let lacked = Missing {
+        let (names, oldest) = (ctx.names(), missing[0]);
+        let missing_write = MissingWrite {
             write: oldest.write,
             key,
             version: oldest.version,
         };
-        let served = Look {
-            node: look.node,
-            served: look.seq,
+        let served = Lookup {
+            node: lookup.node,
+            seq: lookup.seq,
         };
-        let lacking = Lacking::at(case, served, lacked);
-        let reader = match case.record(read).map(|record| record.kind) {
+        let stale_replicas = StaleReplicas::single(ctx, served, missing_write);
+        let reader = match ctx.kind(read) {
             Some(Kind::Invoked { op, .. }) => names.client(op.client),
             _ => "",
         };
-        let (acker, writer) = match case.record(oldest.seq).map(|record| record.kind) {
+        let (acker, writer) = match ctx.kind(oldest.seq) {
             Some(Kind::Acknowledged { node, op, .. }) => (node, op.client),
-            _ => (look.node, ClientId(0)),
+            _ => (lookup.node, ClientId(0)),
         };
-        let (key, node) = (names.key(key), names.node(look.node));
-        let path = names_path(case.scenario, budget.path);
-        let saw = words::all_shown(names, case.held(shown));
-        let answered = if budget.one_answers {
+        let (key, node) = (names.key(key), names.node(lookup.node));
+        let path = path_name(ctx.scenario, budget.path);
+        let saw = words::held_values(names, ctx.values(shown));
+        let answered = if budget.is_single_replica {
             tr!("{node} answered {reader}’s read of {key} with {saw}")
         } else {
             tr!("{reader}’s read of {key} came to {node} first, and was answered with {saw}")
         };
         let mut clause = match budget.max_us {
-            Some(max_us) if look.at.since_us(oldest.at) > max_us => tr!(
+            Some(max_us) if lookup.at.since_us(oldest.at) > max_us => tr!(
                 "{replica} said “done” to {writer}’s {write} at {time}. {duration} later {answered}, though this kind of read (“{path}”) may be at most {limit} late",
                 replica = names.node(acker),
                 writer = names.client(writer),
-                write = case.write_in_words(oldest.write, oldest.invoked),
-                time = words::moment(oldest.at),
-                duration = words::span(look.at.since_us(oldest.at)),
-                limit = words::span(max_us)
+                write = ctx.describe_write(oldest.write, oldest.invoked),
+                time = words::time(oldest.at),
+                duration = words::duration(lookup.at.since_us(oldest.at)),
+                limit = words::duration(max_us)
             ),
             _ => {
                 let allowed = missing.len() - 1;
-                let chips: Vec<String> = missing
+                let labels: Vec<String> = missing
                     .iter()
                     .take(NAMED_MAX)
-                    .map(|acked| words::chip(acked.write).to_string())
+                    .map(|acked| words::write_label(acked.write).to_string())
                     .collect();
-                let mut chips: Vec<&str> = chips.iter().map(String::as_str).collect();
+                let mut labels: Vec<&str> = labels.iter().map(String::as_str).collect();
                 if missing.len() > NAMED_MAX {
-                    chips.push(tr!(context: "other writes, at the end of a list", "others"));
+                    labels.push(tr!(context: "other writes, at the end of a list", "others"));
                 }
                 trn!(
                     missing.len(),
@@ -402,22 +413,24 @@ impl Monitor for BoundedStaleness {
                      (“{path}”) may miss at most {some_writes}",
                     "At {time} {answered}, without {writes}, for which “done” had been said, though this kind of read \
                      (“{path}”) may miss at most {some_writes}",
-                    time = words::moment(look.at),
-                    writes = words::listed(&chips),
+                    time = words::time(lookup.at),
+                    writes = words::listed(&labels),
                     some_writes = trn!(allowed, "{allowed} write", "{allowed} writes"),
                 )
             }
         };
-        if let Some(cause) = lacking.describe_causes(case, lacked, Since::JustTold) {
+        if let Some(cause) =
+            stale_replicas.describe_causes(ctx, missing_write, RelativeTo::LastEvent)
+        {
             clause = words::with_cause(&clause, &cause);
         }
-        let mut evidence = vec![read, look.seq];
+        let mut evidence = vec![read, lookup.seq];
         evidence.extend(missing.iter().flat_map(|acked| [acked.invoked, acked.seq]));
-        evidence.extend(lacking.evidence().chain(shown.seqs()));
+        evidence.extend(stale_replicas.evidence().chain(shown.seqs()));
         Violation::new(
             Promise::BoundedStaleness,
             shown.last,
-            in_order(evidence),
+            sorted_unique(evidence),
             tr!("{reader} read a value of “{key}” that was too old"),
             words::full_stop(&clause),
         )
@@ -425,7 +438,7 @@ impl Monitor for BoundedStaleness {
 }
 
 /// The name of a read path, which can't change during a run.
-fn names_path(scenario: &Scenario, path: u8) -> &str {
+fn path_name(scenario: &Scenario, path: u8) -> &str {
     let path = scenario.settings.paths.get(usize::from(path));
     path.map_or("", |path| name(&path.name))
 }

@@ -273,7 +273,7 @@ fn what_is_found_agrees_with_the_definition() {
                 rest = later;
             }
             let found: Vec<Seq> = findings.iter().map(|found| found.shown.last).collect();
-            let checked = monitor.checked();
+            let checked = monitor.times_tested();
             let one_answers = case % 3 < 2;
             let defined = by_definition(trace, one_answers);
             let judged = (checked, found);

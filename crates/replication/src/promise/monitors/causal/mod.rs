@@ -1,19 +1,20 @@
 //! Causal: a client that saw a write never reads a state that misses an earlier one.
 //!
-//! This is causal convergence, which the judge of histories calls `causal_convergent`. Its `causal` is causal memory, where
-//! each session may have its own order of concurrent writes. This promise is broken if a session knows of a write, its own or one that it saw, and a
-//! later read returns nothing that equals or supersedes another write to the read's key that happened before
-//! that write. "Before" means session order, reads-from and hand-overs (`happens_before.rs`), never real time. Concurrent writes
-//! may take effect in any order, as long as the protocol defines it.
+//! This is causal convergence, which the `history` checker calls `causal_convergent`. (Its `causal` is causal memory, where
+//! each session may have its own order of concurrent writes.)
+//!
+//! The promise is broken if a session knows of a write A (its own, or one that it saw), a write B happened before A, and a
+//! later read of B's key returns nothing that equals or supersedes B. "Before" means session order, reads-from and hand-overs
+//! (`happens_before.rs`), never real time. Concurrent writes may take effect in any order, as long as the protocol defines it.
 //!
 //! In the smallest cases, the missing write is the session's own (read your writes), or one that it saw
 //! itself (monotonic reads). Each violation of those promises also breaks this one.
 //!
 //! The protocol's order may contradict what happened before: if a clock is behind, a correction counts as
-//! older than what it corrects. If a session knows of the correction and reads the corrected value, it was
-//! led back, too. No order that respects causes allows this (the pattern WriteCORead of Bouajjani et al.).
+//! older than what it corrects. If a session knows of the correction and reads the corrected value, that is
+//! a violation too. No order that respects causes allows this (the pattern WriteCORead of Bouajjani et al.).
 //!
-//! The monitor keeps each session's causal past in `Past`, much like a vector clock with an entry for each key: the newest
+//! The monitor keeps each session's causal past in `CausalPast`, much like a vector clock with an entry for each key: the newest
 //! writes that the session knows of. A write takes a copy when it is `Invoked`, and a session that learns of the write merges
 //! that copy into its own. On `Saw` the monitor reports a violation if the answer misses a known write to its key or part of
 //! a merged value seen before, or shows only a value that the session knows to be overwritten.
@@ -34,15 +35,14 @@ use crate::primitives::in_place::clone_in_place;
 use crate::promise::declaration::{
     Declaration, Declared, EFFECT_BEFORE_CAUSE, GlossaryEntry, WRONG_ANSWER,
 };
-use crate::promise::explain::answer::Answer;
-use crate::promise::explain::cause::Missing;
-use crate::promise::explain::evidence::in_order;
-use crate::promise::explain::words;
-use crate::promise::happens_before::{Known, Past, Step};
-use crate::promise::monitors::monotonic_reads::{Seen, look};
-use crate::promise::read_value::{self, Shown};
-use crate::promise::sessions::{Again, Sessions};
-use crate::promise::{Case, Monitor, Promise, RecordFilter, Violation};
+use crate::promise::explain::missing::MissingWrite;
+use crate::promise::explain::stale_read::StaleRead;
+use crate::promise::explain::{sorted_unique, words};
+use crate::promise::happens_before::{CausalPast, CausalStep, KnownWrite};
+use crate::promise::monitors::monotonic_reads::{SeenVersions, check_and_update};
+use crate::promise::read_value::{self, SawRange};
+use crate::promise::sessions::{Retry, Sessions};
+use crate::promise::{Context, Monitor, Promise, RecordFilter, Violation};
 use crate::scenario::Scenario;
 use crate::trace::{Action, Kind, Outcome, Record, Seq};
 
@@ -53,87 +53,87 @@ mod tests;
 #[derive(Debug)]
 pub(crate) struct Causal {
     sessions: Sessions,
-    past: Past,
+    past: CausalPast,
     /// By client and key: what the session saw, starting with its first merged value.
-    merged: Vec<Seen>,
-    checked: u32,
+    merged: Vec<SeenVersions>,
+    times_tested: u32,
 }
 
-clone_in_place!(Causal: sessions, past, merged, checked);
+clone_in_place!(Causal: sessions, past, merged, times_tested);
 
 /// A read that showed a state without something that its session knew.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Finding {
+    /// The invocation of the read.
     read: Seq,
-    shown: Shown,
-    lacks: Lacks,
+    shown: SawRange,
+    anomaly: Anomaly,
 }
 
+/// What is wrong with a read.
 #[derive(Clone, Copy, Debug)]
-enum Lacks {
-    /// A write, and how the session knew of it.
-    Write(Known, Missing),
-    /// Part of a merged value that the session saw in this record.
-    Merged(Seq),
-    /// A write that came after the value shown.
-    Later(Known),
+enum Anomaly {
+    /// The read misses a write that the session knew of.
+    MissesWrite(KnownWrite, MissingWrite),
+    /// The read misses part of a merged value that the session saw in this record.
+    MissesMergedPart(Seq),
+    /// The read shows this write, although the session knew of a later one.
+    ShowsOverwritten(KnownWrite),
 }
 
 impl Causal {
-    /// A monitor that has seen nothing yet.
     pub fn new(scenario: &Scenario) -> Self {
         let (clients, keys) = (scenario.clients.len(), usize::from(scenario.structure.keys));
         Causal {
             sessions: Sessions::new(clients),
-            past: Past::new(scenario),
-            merged: vec![Seen::default(); clients * keys],
-            checked: 0,
+            past: CausalPast::new(scenario),
+            merged: vec![SeenVersions::default(); clients * keys],
+            times_tested: 0,
         }
     }
 
-    /// A read returns a value. Returns what its session knew of the key and the value misses.
-    fn answer(&mut self, client: usize, key: KeyId, saws: &[Record]) -> Option<Lacks> {
+    /// Checks what a read returned for a key against what its session knew of the key.
+    fn check_read(&mut self, client: usize, key: KeyId, saw_records: &[Record]) -> Option<Anomaly> {
         let known = self.past.known(client, key);
-        let merged = self.look_merged(client, key, saws);
-        self.checked += u32::from(known.is_some());
-        let covers = |version| read_value::covers(saws, version);
-        match self.past.lacked(known, key, covers) {
-            Some((known, missing)) => Some(Lacks::Write(known, missing)),
-            None => {
-                let overtaken = known.filter(|known| {
-                    let is_shown = |held: Held| held.write == Some(known.write);
-                    self.past.is_overtaken(*known) && read_value::held(saws).all(is_shown)
-                });
-                let later = overtaken.map(Lacks::Later);
-                merged.map(Lacks::Merged).or(later)
-            }
+        let merged = self.check_merged(client, key, saw_records);
+        self.times_tested += u32::from(known.is_some());
+        let covers = |version| read_value::covers(saw_records, version);
+        if let Some((known, missing)) = self.past.first_uncovered(known, key, covers) {
+            return Some(Anomaly::MissesWrite(known, missing));
         }
+        let overwritten = known.filter(|known| {
+            let is_shown = |held: Held| held.write == Some(known.write);
+            self.past.has_successor(*known) && read_value::held(saw_records).all(is_shown)
+        });
+        merged
+            .map(Anomaly::MissesMergedPart)
+            .or(overwritten.map(Anomaly::ShowsOverwritten))
     }
 
     /// If the session saw a merged value before and part of it is missing now: the record in which it saw
     /// that value.
-    fn look_merged(&mut self, client: usize, key: KeyId, saws: &[Record]) -> Option<Seq> {
+    fn check_merged(&mut self, client: usize, key: KeyId, saw_records: &[Record]) -> Option<Seq> {
         let seen = &mut self.merged[client * self.past.keys() + usize::from(key.0)];
-        if seen.is_empty() && !read_value::held(saws).any(|held| held.is_merged()) {
+        if seen.is_empty() && !read_value::held(saw_records).any(|held| held.is_merged()) {
             return None;
         }
-        look(seen, saws)
+        check_and_update(seen, saw_records)
     }
 }
 
 impl Monitor for Causal {
     type Finding = Finding;
-    const HEARS: RecordFilter = RecordFilter::CLIENTS;
+    const FILTER: RecordFilter = RecordFilter::CLIENTS;
 
-    fn observe(&mut self, what: &[Record], found: &mut Vec<Finding>) {
-        let record = &what[0];
+    fn observe(&mut self, records: &[Record], findings: &mut Vec<Finding>) {
+        let record = &records[0];
         match record.kind {
             Kind::Invoked { op, action } => {
                 self.sessions.begin(op, action, record.seq);
                 let client = usize::from(op.client.0);
                 self.past.begin(op, record.seq);
                 if let Action::Write { write, .. } = action {
-                    self.past.made(client, write, record.seq);
+                    self.past.add_write(client, write, record.seq);
                 }
             }
             Kind::Recognised { op, earlier, .. } => {
@@ -142,28 +142,24 @@ impl Monitor for Causal {
             Kind::Saw { op, key, .. } => {
                 let client = usize::from(op.client.0);
                 if let Some(open) = self.sessions.open(op) {
-                    let lacks = self.answer(client, key, what);
-                    found.extend(lacks.map(|lacks| Finding {
+                    let anomaly = self.check_read(client, key, records);
+                    findings.extend(anomaly.map(|anomaly| Finding {
                         read: open.invoked,
-                        shown: Shown::of(what),
-                        lacks,
+                        shown: SawRange::new(records),
+                        anomaly,
                     }));
                 } else {
-                    self.look_merged(client, key, what);
+                    self.check_merged(client, key, records);
                 }
-                for saw in what {
-                    if let Some(held) = read_value::held_in(saw)
-                        && let (Some(write), Some(version)) = (held.write, held.version)
-                    {
-                        self.past.learn(client, key, write, version, saw.seq);
-                    }
+                for (write, version, seq) in read_value::writes(records) {
+                    self.past.learn(client, key, write, version, seq);
                 }
             }
             Kind::Ended { op, outcome } => {
                 if let (Some(open), Outcome::Written { version }) = (self.sessions.end(op), outcome)
                 {
                     let client = usize::from(op.client.0);
-                    self.past.told_done(client, open, version, record.seq);
+                    self.past.on_acknowledged(client, open, version, record.seq);
                 }
                 self.past.end(op, outcome, record.seq);
             }
@@ -171,17 +167,17 @@ impl Monitor for Causal {
         }
     }
 
-    fn checked(&self) -> u32 {
-        self.checked
+    fn times_tested(&self) -> u32 {
+        self.times_tested
     }
 
-    fn explain(&self, finding: &Finding, case: &Case<'_>) -> Violation {
+    fn explain(&self, finding: &Finding, ctx: &Context<'_>) -> Violation {
         let Finding { read, shown, .. } = *finding;
-        let (missing, steps) = self.way(finding, case);
+        let (missing, steps) = self.causal_chain(finding, ctx);
         let mut evidence = vec![read];
         evidence.extend(shown.seqs());
-        evidence.extend(steps.iter().flat_map(Step::evidence));
-        if matches!(finding.lacks, Lacks::Later(_)) {
+        evidence.extend(steps.iter().flat_map(CausalStep::evidence));
+        if matches!(finding.anomaly, Anomaly::ShowsOverwritten(_)) {
             // The first request counts, even if the write was sent again.
             evidence.extend(missing.and_then(|missing| self.past.invoked(missing.write)));
         }
@@ -191,42 +187,42 @@ impl Monitor for Causal {
             && let Some(Record {
                 kind: Kind::Saw { op, key, .. },
                 ..
-            }) = case.record(shown.last)
+            }) = ctx.record(shown.last)
         {
-            let names = case.names();
+            let names = ctx.names();
             let reader = names.client(op.client);
-            let answer = Answer::of(case, shown, missing);
+            let answer = StaleRead::new(ctx, shown, missing);
             evidence.extend(answer.evidence());
-            title = match (&steps[..], case.record(last.by).map(|record| record.kind)) {
-                _ if matches!(finding.lacks, Lacks::Later(_)) => {
-                    tr!(
-                        "{reader} read “{key}”, and got an old value",
-                        key = names.key(*key)
-                    )
-                }
-                _ if last.handed.is_some() => {
-                    tr!("{reader} took over, but missed what came before")
-                }
-                ([_], Some(Kind::Ended { .. })) => tr!("{reader}’s own write was missing"),
-                ([_], _) => tr!("{reader} saw an older value than before"),
-                _ => tr!("{reader} saw a change, but not what came before it"),
+            title = if matches!(finding.anomaly, Anomaly::ShowsOverwritten(_)) {
+                tr!(
+                    "{reader} read “{key}”, and got an old value",
+                    key = names.key(*key)
+                )
+            } else if last.handed_over.is_some() {
+                tr!("{reader} took over, but missed what came before")
+            } else if steps.len() > 1 {
+                tr!("{reader} saw a change, but not what came before it")
+            } else if matches!(ctx.kind(last.learnt_at), Some(Kind::Ended { .. })) {
+                tr!("{reader}’s own write was missing")
+            } else {
+                tr!("{reader} saw an older value than before")
             };
-            let learnt = case.at(last.by);
+            let learnt = ctx.time_of(last.learnt_at);
             let then = tr!(
             context: "what happened next",
             "{duration} later {clause}",
-            duration = words::span(answer.at(case).since_us(learnt)),
-            clause = answer.describe(case),
+            duration = words::duration(answer.time(ctx).since_us(learnt)),
+            clause = answer.describe(ctx),
             );
             sentence = sentences(&[
-                words::happened_at(&describe_causal_chain(&steps, case), learnt),
+                words::happened_at(&describe_causal_chain(&steps, ctx), learnt),
                 words::full_stop(&then),
             ]);
         }
         Violation::new(
             Promise::Causal,
             shown.last,
-            in_order(evidence),
+            sorted_unique(evidence),
             title,
             sentence,
         )
@@ -235,40 +231,43 @@ impl Monitor for Causal {
 
 impl Causal {
     /// How the session learnt of the write that it was not shown, from the last step to the first.
-    fn way(&self, finding: &Finding, case: &Case<'_>) -> (Option<Missing>, Vec<Step>) {
-        match finding.lacks {
-            Lacks::Write(known, missing) => {
-                let is_lacked = |version| {
-                    let mut shown = case.held(finding.shown);
+    fn causal_chain(
+        &self,
+        finding: &Finding,
+        ctx: &Context<'_>,
+    ) -> (Option<MissingWrite>, Vec<CausalStep>) {
+        match finding.anomaly {
+            Anomaly::MissesWrite(known, missing) => {
+                let is_missed = |version| {
+                    let mut shown = ctx.values(finding.shown);
                     !shown.any(|shown| covers(shown.version, Some(version)))
                 };
-                let (missing, steps) = self.past.way(known, missing, case, is_lacked);
+                let (missing, steps) = self.past.chain_to(known, missing, ctx, is_missed);
                 (Some(missing), steps)
             }
-            Lacks::Later(newest) => {
-                let key = match case.record(finding.shown.last).map(|record| record.kind) {
+            Anomaly::ShowsOverwritten(newest) => {
+                let key = match ctx.kind(finding.shown.last) {
                     Some(Kind::Saw { key, .. }) => key,
                     _ => return (None, Vec::new()),
                 };
-                match self.past.way_after(newest, key, case) {
+                match self.past.chain_to_successor(newest, key, ctx) {
                     Some((missing, steps)) => (Some(missing), steps),
                     None => (None, Vec::new()),
                 }
             }
-            Lacks::Merged(by) => {
-                let Some(Kind::Saw { key, held, .. }) = case.record(by).map(|record| record.kind)
-                else {
+            Anomaly::MissesMergedPart(seen_at) => {
+                let Some(Kind::Saw { key, held, .. }) = ctx.kind(seen_at) else {
                     return (None, Vec::new());
                 };
                 let (Some(write), Some(version)) = (held.write, held.version) else {
                     return (None, Vec::new());
                 };
-                let missing = Missing {
+                let missing = MissingWrite {
                     write,
                     key,
                     version,
                 };
-                (Some(missing), vec![Step::sees(by, write, None)])
+                (Some(missing), vec![CausalStep::sees(seen_at, write, None)])
             }
         }
     }
@@ -276,12 +275,12 @@ impl Causal {
 
 /// How one session after another learnt of the write, in words, up to the moment when the last one did: "Bob
 /// saw photo = 10 (#1), from L, and then wrote balance = 20 (#2); Carol saw #2".
-fn describe_causal_chain(steps: &[Step], case: &Case<'_>) -> String {
-    let names = case.names();
+fn describe_causal_chain(steps: &[CausalStep], ctx: &Context<'_>) -> String {
+    let names = ctx.names();
     let mut clauses: Vec<String> = Vec::new();
-    for (place, step) in steps.iter().enumerate().rev() {
-        let (is_first, is_last) = (place + 1 == steps.len(), place == 0);
-        let clause = match case.record(step.by).map(|record| record.kind) {
+    for (index, step) in steps.iter().enumerate().rev() {
+        let (is_first, is_last) = (index + 1 == steps.len(), index == 0);
+        let clause = match ctx.kind(step.learnt_at) {
             Some(Kind::Invoked { op, .. }) => {
                 let rest = tr!(context: "follows what another client did", "and then handed over; {who} took over", who = names.client(op.client));
                 words::continued(&clauses.pop().unwrap_or_default(), &rest)
@@ -295,8 +294,8 @@ fn describe_causal_chain(steps: &[Step], case: &Case<'_>) -> String {
                     tr!(
                         "{who} wrote {write}{sent_again}",
                         who = names.client(op.client),
-                        write = case.write_in_words(step.write, invoked),
-                        sent_again = Again::retry_clause(step.again)
+                        write = ctx.describe_write(step.write, invoked),
+                        sent_again = Retry::clause(step.retry)
                     )
                 });
                 if is_last {
@@ -313,24 +312,24 @@ fn describe_causal_chain(steps: &[Step], case: &Case<'_>) -> String {
             }) => {
                 let saw = |value: String| tr!("{who} saw {value}", who = names.client(op.client));
                 if is_first {
-                    words::with_comma(&saw(words::shown_from(names, key, held, from)))
+                    words::with_comma(&saw(words::value_from_replica(names, key, held, from)))
                 } else {
-                    saw(words::chip(step.write).to_string())
+                    saw(words::write_label(step.write).to_string())
                 }
             }
             _ => String::new(),
         };
         // The write that this session made next, and that the next session saw.
-        let next = place.checked_sub(1).map(|next| &steps[next]);
+        let next = index.checked_sub(1).map(|next| &steps[next]);
         clauses.push(match next {
-            Some(Step {
+            Some(CausalStep {
                 write,
                 invoked: Some(invoked),
                 ..
             }) => {
                 tr!(
                     "{clause} and then wrote {write}",
-                    write = case.write_in_words(*write, *invoked)
+                    write = ctx.describe_write(*write, *invoked)
                 )
             }
             _ => clause,

@@ -7,7 +7,7 @@ use crate::promise::tests::brute_force::{
     ALL_VERSIONS, Expected, VersionKind, all_done, all_seen, happened_before, random_history,
 };
 use crate::promise::tests::histories::*;
-use crate::promise::watch::together;
+use crate::promise::together;
 use crate::promise::{Monitor, Promise, State, Watch};
 use crate::scenario::{Handover, Scenario};
 use crate::trace::{Action, Kind, Outcome, Record, Seq};
@@ -393,7 +393,7 @@ fn judged(trace: &[Record], scenario: &Scenario) -> Expected {
         rest = others;
     }
     Expected {
-        checked: monitor.checked(),
+        checked: monitor.times_tested(),
         broken: found.iter().map(|finding| finding.shown.last).collect(),
     }
 }

@@ -1,4 +1,4 @@
-//! Finds where the copies of each key differ.
+//! Rebuilds every replica's disk from the trace, and finds the writes on which the copies differ.
 
 use smallvec::SmallVec;
 
@@ -8,7 +8,7 @@ use crate::primitives::in_place::clone_in_place;
 use crate::scenario::Structure;
 use crate::trace::{Kind, Record, Seq};
 
-/// The disks of all replicas.
+/// The disks of all replicas: logs if a single leader orders the writes, otherwise a register for each key.
 #[derive(Debug)]
 pub(super) enum Disks {
     Logs(ReplicaLogs),
@@ -19,13 +19,13 @@ clone_in_place!(enum Disks: Logs, Registers);
 
 /// A write that some copies hold, and that others have neither stored nor replaced.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct Apart {
+pub(super) struct Difference {
     pub write: WriteId,
     pub version: Version,
     /// The records in which replicas stored it.
-    pub held: SmallVec<Seq, 3>,
+    pub stored: SmallVec<Seq, 3>,
     /// The replicas that miss it, as bits.
-    pub lacking: u16,
+    pub missing_on: u16,
     /// Whether the records prove which replicas miss it.
     pub is_certain: bool,
 }
@@ -39,9 +39,9 @@ impl Disks {
         }
     }
 
-    /// Takes records that belong together.
-    pub fn observe(&mut self, what: &[Record]) {
-        for record in what {
+    /// Applies a group of records.
+    pub fn observe(&mut self, records: &[Record]) {
+        for record in records {
             match (&mut *self, &record.kind) {
                 // Memory and hints are not compared.
                 (_, Kind::Appended { .. } | Kind::HintKept { .. } | Kind::HintGone { .. }) => {}
@@ -65,27 +65,27 @@ impl Disks {
 
     /// The differences between replicas. Of a log, this is only the first write that is not everywhere. Of a
     /// key, it is each write that is not everywhere and that nobody has replaced.
-    pub fn apart(&self) -> Vec<Apart> {
+    pub fn differences(&self) -> Vec<Difference> {
         match self {
-            Disks::Logs(logs) => logs.partitions().filter_map(first_apart).collect(),
+            Disks::Logs(logs) => logs.partitions().filter_map(first_difference).collect(),
             Disks::Registers(registers) => {
-                let mut apart = Vec::new();
-                registers
-                    .keys()
-                    .for_each(|key| add_apart(registers, key, &mut apart));
-                apart
+                let mut differences = Vec::new();
+                for key in registers.keys() {
+                    add_differences(registers, key, &mut differences);
+                }
+                differences
             }
         }
     }
 }
 
-impl Apart {
+impl Difference {
     fn new(write: WriteId, version: Version) -> Self {
-        Apart {
+        Difference {
             write,
             version,
-            held: SmallVec::new(),
-            lacking: 0,
+            stored: SmallVec::new(),
+            missing_on: 0,
             is_certain: true,
         }
     }
@@ -93,34 +93,36 @@ impl Apart {
 
 /// The first write that is not in all of these logs. One that was discarded, and may still be on the disk, counts
 /// neither as there nor as certainly missing.
-fn first_apart(logs: &[ReplicaLog]) -> Option<Apart> {
-    let at = |index| {
+fn first_difference(logs: &[ReplicaLog]) -> Option<Difference> {
+    let entries_at = |index| {
         logs.iter()
             .map(move |log| log.write_on_disk(index).map(|(entry, _)| entry))
     };
     let differ = |index: &u32| {
-        let mut entries = at(*index);
+        let mut entries = entries_at(*index);
         entries
             .next()
             .is_some_and(|first| entries.any(|other| other != first))
     };
     let index = (1..=logs.iter().map(ReplicaLog::last_index).max()?).find(differ)?;
-    let first @ (position, write) = at(index).flatten().min_by_key(|(_, write)| *write)?;
-    let mut apart = Apart::new(write, Version::Log(position));
+    let first @ (position, write) = entries_at(index)
+        .flatten()
+        .min_by_key(|(_, write)| *write)?;
+    let mut difference = Difference::new(write, Version::Log(position));
     for (node, log) in logs.iter().enumerate() {
         match log.write_on_disk(index) {
-            Some((entry, persisted)) if entry == first => apart.held.push(persisted),
+            Some((entry, persisted)) if entry == first => difference.stored.push(persisted),
             _ => {
-                apart.lacking |= 1 << node;
-                apart.is_certain &= !log.discarded().contains(&first);
+                difference.missing_on |= 1 << node;
+                difference.is_certain &= !log.discarded().contains(&first);
             }
         }
     }
-    Some(apart)
+    Some(difference)
 }
 
 /// Adds the writes to a key that some copy misses. If the value is merged, each of its parts counts, and nothing else.
-fn add_apart(registers: &Registers, key: KeyId, apart: &mut Vec<Apart>) {
+fn add_differences(registers: &Registers, key: KeyId, differences: &mut Vec<Difference>) {
     let copies = registers.copies(key);
     let parts = |node| {
         registers
@@ -135,26 +137,30 @@ fn add_apart(registers: &Registers, key: KeyId, apart: &mut Vec<Apart>) {
             registers.held(node, key)
         }
     };
-    let all = || copies.clone().flat_map(disk);
+    let all_stored = || copies.clone().flat_map(disk);
     let is_replaced = |stored: &Stored| {
-        !is_merged && all().any(|other| other.version.supersedes(&stored.version))
+        !is_merged && all_stored().any(|other| other.version.supersedes(&stored.version))
     };
-    let before = apart.len();
-    for stored in all() {
-        if is_replaced(stored) || apart[before..].iter().any(|it| it.write == stored.write) {
+    let first_of_key = differences.len();
+    for stored in all_stored() {
+        if is_replaced(stored)
+            || differences[first_of_key..]
+                .iter()
+                .any(|known| known.write == stored.write)
+        {
             continue;
         }
-        let mut one = Apart::new(stored.write, stored.version);
+        let mut difference = Difference::new(stored.write, stored.version);
         for node in copies.clone() {
             let disk = disk(node);
             match disk.binary_search_by_key(&stored.write, |held| held.write) {
-                Ok(place) => one.held.push(disk[place].seq),
+                Ok(index) => difference.stored.push(disk[index].seq),
                 Err(_) if registers.is_deleted(node, key, &stored.version) => {}
-                Err(_) => one.lacking |= node.bit(),
+                Err(_) => difference.missing_on |= node.bit(),
             }
         }
-        if one.lacking != 0 {
-            apart.push(one);
+        if difference.missing_on != 0 {
+            differences.push(difference);
         }
     }
 }

@@ -2,7 +2,7 @@
 //!
 //! The promise is broken if replicas differ although nothing keeps them from becoming equal: all nodes are
 //! up, no link between them is cut, repair is on, every replica computes the same values, and the cluster
-//! rests. It rests at [`Kind::Rested`]: no client waits, no data is on the wire, and nothing has changed for
+//! rests. It rests (is quiescent) at [`Kind::Rested`]: no client waits, no data is on the wire, and nothing has changed for
 //! as long as any repair of this configuration may take. A slow link does not matter; the cluster only takes
 //! longer to rest.
 //!
@@ -40,12 +40,14 @@ use crate::faults::Faults;
 use crate::primitives::ids::{Change, NodeId, Place, Position, WriteId};
 use crate::primitives::in_place::clone_in_place;
 use crate::promise::declaration::{Declaration, Declared, GlossaryEntry};
-use crate::promise::explain::answer::Lacking;
-use crate::promise::explain::cause::{Cause, Missing, Since};
-use crate::promise::explain::evidence::{Look, in_order};
-use crate::promise::explain::words;
-use crate::promise::monitors::convergence::disks::{Apart, Disks};
-use crate::promise::{Case, Monitor, Promise, RecordFilter, Violation};
+use crate::promise::explain::cause::{Cause, RelativeTo};
+use crate::promise::explain::context::STEPS_MAX;
+use crate::promise::explain::lookups::Lookup;
+use crate::promise::explain::missing::MissingWrite;
+use crate::promise::explain::stale_read::StaleReplicas;
+use crate::promise::explain::{sorted_unique, words};
+use crate::promise::monitors::convergence::disks::{Difference, Disks};
+use crate::promise::{Context, Monitor, Promise, RecordFilter, Violation};
 use crate::scenario::{
     Act, ClientOperation, Coordinator, Does, Intervention, ProtocolKind, Repair, Scenario, Settings,
 };
@@ -60,45 +62,48 @@ mod tests;
 pub(crate) struct Convergence {
     partitions: usize,
     disks: Disks,
-    /// Nodes that are down or paused, as bits.
-    away: u16,
+    /// The nodes that are down, as bits.
+    down: u16,
+    /// The nodes that are paused, as bits.
     paused: u16,
     /// Nodes whose disks may hold more than the records tell, as bits.
-    unsure: u16,
+    uncertain: u16,
     faults: Faults,
     /// By node and partition: the entry that the node can't apply.
     stopped: Vec<Option<Position>>,
     /// Whether some write is a function, for which each replica may compute a different value.
     has_functions: bool,
+    /// Whether a replica has evaluated such a function.
     has_evaluated: bool,
-    repairs: bool,
+    /// Whether some repair mechanism is on.
+    repair_is_on: bool,
     /// The change that turned repair on, if it was off at first.
-    repairs_since: Option<Seq>,
-    repaired_at_first: bool,
+    repair_enabled_at: Option<Seq>,
+    repair_was_on_at_start: bool,
     /// By entry of the script: whether repair is on after it.
-    changes: Vec<(u16, bool)>,
-    /// The differences at the last rest.
-    apart: Vec<(WriteId, u16)>,
-    checked: u32,
+    repair_changes: Vec<(u16, bool)>,
+    /// The differences at the last rest: each write, and the replicas that missed it, as bits.
+    last_differences: Vec<(WriteId, u16)>,
+    times_tested: u32,
 }
 
-clone_in_place!(Convergence: partitions, disks, away, paused, unsure, faults, stopped,
-    has_functions, has_evaluated, repairs, repairs_since, repaired_at_first, changes, apart, checked);
+clone_in_place!(Convergence: partitions, disks, down, paused, uncertain, faults, stopped,
+    has_functions, has_evaluated, repair_is_on, repair_enabled_at, repair_was_on_at_start,
+    repair_changes, last_differences, times_tested);
 
 /// A difference that will not go away.
 #[derive(Clone, Debug)]
 pub(crate) struct Finding {
-    apart: Apart,
+    difference: Difference,
     rested: Seq,
-    repairs_since: Option<Seq>,
+    repair_enabled_at: Option<Seq>,
 }
 
 impl Convergence {
-    /// A monitor that has seen nothing yet.
     pub fn new(scenario: &Scenario) -> Self {
         let structure = &scenario.structure;
         let by_arrival = scenario.settings.options.last_to_arrive;
-        let repairs = |settings: &Settings| {
+        let has_repair = |settings: &Settings| {
             structure.kind != ProtocolKind::Leaderless
                 || by_arrival
                 || structure.coordinator == Coordinator::Node
@@ -106,11 +111,11 @@ impl Convergence {
                 || settings.anti_entropy_us.is_some()
                 || settings.sloppy
         };
-        let changes = scenario
+        let repair_changes = scenario
             .script
             .iter()
             .filter_map(|entry| match &entry.does {
-                Intervention::Set(settings) => Some((entry.entry, repairs(settings))),
+                Intervention::Set(settings) => Some((entry.entry, has_repair(settings))),
                 _ => None,
             });
         let nodes = structure.replicas().chain(structure.extras()).count();
@@ -118,29 +123,29 @@ impl Convergence {
         Convergence {
             partitions,
             disks: Disks::new(structure),
-            away: 0,
+            down: 0,
             paused: 0,
-            unsure: 0,
+            uncertain: 0,
             faults: Faults::default(),
             stopped: vec![None; nodes * partitions],
             has_functions: has_functions(scenario),
             has_evaluated: false,
-            repairs: repairs(&scenario.settings),
-            repairs_since: None,
-            repaired_at_first: repairs(&scenario.settings),
-            changes: changes.collect(),
-            apart: Vec::new(),
-            checked: 0,
+            repair_is_on: has_repair(&scenario.settings),
+            repair_enabled_at: None,
+            repair_was_on_at_start: has_repair(&scenario.settings),
+            repair_changes: repair_changes.collect(),
+            last_differences: Vec::new(),
+            times_tested: 0,
         }
     }
 
     /// Whether nothing keeps replicas from becoming equal.
-    fn is_well(&self) -> bool {
+    fn can_converge(&self) -> bool {
         let between_nodes =
-            |one: Place, other: Place| matches!((one, other), (Place::Node(_), Place::Node(_)));
+            |from: Place, to: Place| matches!((from, to), (Place::Node(_), Place::Node(_)));
         let links = self.faults.links();
-        self.away | self.paused == 0
-            && self.repairs
+        self.down | self.paused == 0
+            && self.repair_is_on
             && !self.has_evaluated
             && self.stopped.iter().all(Option::is_none)
             && !links
@@ -148,31 +153,36 @@ impl Convergence {
                 .any(|link| link.cut && between_nodes(link.from, link.to))
     }
 
-    fn rest(&mut self, rested: Seq, found: &mut Vec<Finding>) {
-        if !self.is_well() || self.disks.are_empty() {
+    /// Compares the disks, and reports the first new difference.
+    fn on_rested(&mut self, rested: Seq, findings: &mut Vec<Finding>) {
+        if !self.can_converge() || self.disks.are_empty() {
             return;
         }
-        let apart = self.disks.apart();
-        let is_certain = |apart: &Apart| apart.is_certain && self.unsure & apart.lacking == 0;
-        if !apart.is_empty() && !apart.iter().any(is_certain) {
-            return;
-        }
-        self.checked += 1;
-        let is_new = |apart: &Apart| {
-            let mut before = self.apart.iter();
-            let there = before.find(|(write, _)| *write == apart.write);
-            there.is_none_or(|(_, lacking)| apart.lacking & !lacking != 0)
+        let differences = self.disks.differences();
+        let is_certain = |difference: &Difference| {
+            difference.is_certain && self.uncertain & difference.missing_on == 0
         };
-        let first = apart
+        if !differences.is_empty() && !differences.iter().any(is_certain) {
+            return;
+        }
+        self.times_tested += 1;
+        let is_new = |difference: &Difference| {
+            let mut previous = self.last_differences.iter();
+            let same_write = previous.find(|(write, _)| *write == difference.write);
+            same_write.is_none_or(|(_, missing_on)| difference.missing_on & !missing_on != 0)
+        };
+        let first = differences
             .iter()
-            .find(|apart| is_certain(apart) && is_new(apart));
-        found.extend(first.map(|apart| Finding {
-            apart: apart.clone(),
+            .find(|difference| is_certain(difference) && is_new(difference));
+        findings.extend(first.map(|difference| Finding {
+            difference: difference.clone(),
             rested,
-            repairs_since: self.repairs_since,
+            repair_enabled_at: self.repair_enabled_at,
         }));
-        let pairs = apart.iter().map(|apart| (apart.write, apart.lacking));
-        self.apart = pairs.collect();
+        let pairs = differences
+            .iter()
+            .map(|difference| (difference.write, difference.missing_on));
+        self.last_differences = pairs.collect();
     }
 
     /// For each log of a replica, the entry that it can't apply.
@@ -184,12 +194,12 @@ impl Convergence {
 
 impl Monitor for Convergence {
     type Finding = Finding;
-    const HEARS: RecordFilter = RecordFilter::DISKS.and(RecordFilter::REST);
+    const FILTER: RecordFilter = RecordFilter::DISKS.union(RecordFilter::REST);
 
-    fn observe(&mut self, what: &[Record], found: &mut Vec<Finding>) {
-        let record = &what[0];
+    fn observe(&mut self, records: &[Record], findings: &mut Vec<Finding>) {
+        let record = &records[0];
         match record.kind {
-            Kind::Rested { .. } => return self.rest(record.seq, found),
+            Kind::Rested { .. } => return self.on_rested(record.seq, findings),
             Kind::Persisted {
                 node,
                 partition,
@@ -198,7 +208,7 @@ impl Monitor for Convergence {
             } => {
                 let stopped = &mut self.stopped_of(node)[usize::from(partition.0)];
                 // A replica that has stopped applying had that entry on its disk before, and goes on storing later ones.
-                *stopped = stopped.filter(|at| position.index != at.index);
+                *stopped = stopped.filter(|entry| position.index != entry.index);
             }
             Kind::Stopped {
                 node,
@@ -209,17 +219,17 @@ impl Monitor for Convergence {
                 node, partition, ..
             } => self.stopped_of(node)[usize::from(partition.0)] = None,
             Kind::Crashed { node, disk_lost } => {
-                self.away |= node.bit();
+                self.down |= node.bit();
                 // The records do not tell what the disk did while the replica was paused.
-                self.unsure |= self.paused & node.bit();
+                self.uncertain |= self.paused & node.bit();
                 self.paused &= !node.bit();
                 if disk_lost {
-                    self.unsure &= !node.bit();
+                    self.uncertain &= !node.bit();
                 }
             }
-            Kind::Restored { node, .. } => self.unsure &= !node.bit(),
+            Kind::Restored { node, .. } => self.uncertain &= !node.bit(),
             Kind::Restarted { node } => {
-                self.away &= !node.bit();
+                self.down &= !node.bit();
                 self.stopped_of(node).fill(None);
             }
             Kind::Paused { node } => self.paused |= node.bit(),
@@ -227,64 +237,70 @@ impl Monitor for Convergence {
             Kind::Cut { .. } | Kind::Healed { .. } => self.faults.follow_cuts(&record.kind),
             Kind::Evaluated { .. } => self.has_evaluated |= self.has_functions,
             Kind::Changed { script } => {
-                let change = self.changes.iter().find(|(entry, _)| *entry == script);
-                let repairs = change.map_or(self.repairs, |(_, repairs)| *repairs);
-                if repairs && !self.repairs && !self.repaired_at_first {
-                    self.repairs_since = Some(record.seq);
+                let change = self
+                    .repair_changes
+                    .iter()
+                    .find(|(entry, _)| *entry == script);
+                let is_on = change.map_or(self.repair_is_on, |(_, is_on)| *is_on);
+                if is_on && !self.repair_is_on && !self.repair_was_on_at_start {
+                    self.repair_enabled_at = Some(record.seq);
                 }
-                self.repairs = repairs;
+                self.repair_is_on = is_on;
             }
             _ => {}
         }
-        self.disks.observe(what);
+        self.disks.observe(records);
     }
 
-    fn checked(&self) -> u32 {
-        self.checked
+    fn times_tested(&self) -> u32 {
+        self.times_tested
     }
 
-    fn explain(&self, finding: &Finding, case: &Case<'_>) -> Violation {
+    fn explain(&self, finding: &Finding, ctx: &Context<'_>) -> Violation {
         let Finding {
-            apart,
+            difference,
             rested,
-            repairs_since,
+            repair_enabled_at,
         } = finding;
-        let names = case.names();
-        let mut evidence: Vec<Seq> = apart.held.to_vec();
+        let names = ctx.names();
+        let mut evidence: Vec<Seq> = difference.stored.to_vec();
         evidence.push(*rested);
-        evidence.extend(repairs_since);
-        let mut what = words::chip(apart.write).to_string();
-        if let Some(invoked) = case.index.invoked(apart.write) {
+        evidence.extend(repair_enabled_at);
+        let mut what = words::write_label(difference.write).to_string();
+        if let Some(invoked) = ctx.index.invoked(difference.write) {
             evidence.push(invoked);
-            what = case.write_in_words(apart.write, invoked);
+            what = ctx.describe_write(difference.write, invoked);
         }
-        let cause = MissingCause::of(case, finding);
+        let cause = MissingCause::find(ctx, finding);
         evidence.extend(&cause.evidence);
-        let on_disk = |seq: &Seq| match case.record(*seq)?.kind {
+        let on_disk = |seq: &Seq| match ctx.kind(*seq)? {
             Kind::Persisted { node, .. } | Kind::Stored { node, .. } => Some(names.node(node)),
             _ => None,
         };
-        let holders: Vec<&str> = apart.held.iter().filter_map(on_disk).collect();
+        let holders: Vec<&str> = difference.stored.iter().filter_map(on_disk).collect();
         let (holder_count, holders) = (holders.len(), words::listed(&holders));
         // The sentence can only name replicas that the evidence names. A replica that never sent a message
         // can't be named.
         let mut lacking: Vec<&str> = Vec::new();
         let mut unnamed = 0;
-        for node in lacking_nodes(apart) {
-            let is_named = cause.evidence.iter().any(|seq| case.names_node(*seq, node));
-            let says = if is_named {
+        for node in missing_nodes(difference) {
+            let is_named = cause
+                .evidence
+                .iter()
+                .any(|seq| ctx.record_names_node(*seq, node));
+            let message = if is_named {
                 None
             } else {
-                case.says_something(node, *rested)
+                ctx.last_message_from(node, *rested)
             };
-            if is_named || says.is_some() {
+            if is_named || message.is_some() {
                 lacking.push(names.node(node))
             } else {
                 unnamed += 1
             }
-            evidence.extend(says);
+            evidence.extend(message);
         }
-        let is_named = !lacking.is_empty();
+        let starts_with_name = !lacking.is_empty();
         let lacking_count = lacking.len() + unnamed;
         match unnamed {
             0 => {}
@@ -298,7 +314,7 @@ impl Monitor for Convergence {
             "{lacking} stay different from {holders}"
         );
         // Only a title that does not begin with a name needs a capital letter.
-        if !is_named {
+        if !starts_with_name {
             title = capital(&title);
         }
         let mut sentence = String::new();
@@ -306,9 +322,9 @@ impl Monitor for Convergence {
             at,
             kind: Kind::Rested { since },
             ..
-        }) = case.record(*rested)
+        }) = ctx.record(*rested)
         {
-            let (time, cause) = (words::moment(*at), &cause.clause);
+            let (time, cause) = (words::time(*at), &cause.clause);
             sentence = if at == since {
                 trn!(
                     holder_count,
@@ -324,14 +340,14 @@ impl Monitor for Convergence {
                      {holders} held {what}, {lacking} did not{cause}.",
                     "By {time} nothing had changed for {duration}, with all replicas up and no link between them cut. \
                      {holders} held {what}, {lacking} did not{cause}.",
-                    duration = words::span(at.since_us(*since)),
+                    duration = words::duration(at.since_us(*since)),
                 )
             };
         }
         Violation::new(
             Promise::Convergence,
             *rested,
-            in_order(evidence),
+            sorted_unique(evidence),
             title,
             sentence,
         )
@@ -341,11 +357,11 @@ impl Monitor for Convergence {
 /// Whether a client may write the result of a function.
 fn has_functions(scenario: &Scenario) -> bool {
     let is_call = |act: &Act| matches!(act.deed, ClientOperation::Write(_, Change::Call(_)));
-    let listed = scenario.clients.iter().any(|plan| match &plan.does {
+    let in_steps = scenario.clients.iter().any(|plan| match &plan.does {
         Does::Steps(steps) => steps.iter().any(|step| is_call(&step.act)),
         Does::Random { .. } => false,
     });
-    listed
+    in_steps
         || scenario
             .script
             .iter()
@@ -353,11 +369,11 @@ fn has_functions(scenario: &Scenario) -> bool {
 }
 
 /// The replicas that miss a write.
-fn lacking_nodes(apart: &Apart) -> impl Iterator<Item = NodeId> {
-    let lacking = apart.lacking;
+fn missing_nodes(difference: &Difference) -> impl Iterator<Item = NodeId> {
+    let missing_on = difference.missing_on;
     (0..16)
         .map(NodeId)
-        .filter(move |node| lacking & node.bit() != 0)
+        .filter(move |node| missing_on & node.bit() != 0)
 }
 
 /// Why a replica will never get a write: a clause that begins with a colon, or nothing.
@@ -368,26 +384,28 @@ struct MissingCause {
 }
 
 impl MissingCause {
-    /// Explains this for the first replica that misses the write.
-    fn of(case: &Case<'_>, finding: &Finding) -> Self {
-        let Finding { apart, rested, .. } = finding;
-        let invoked = case.index.invoked(apart.write);
+    /// Finds the cause for the first replica that misses the write.
+    fn find(ctx: &Context<'_>, finding: &Finding) -> Self {
+        let Finding {
+            difference, rested, ..
+        } = finding;
+        let invoked = ctx.index.invoked(difference.write);
         let (Some((_, key, _)), Some(node)) = (
-            invoked.and_then(|invoked| case.write(invoked)),
-            lacking_nodes(apart).next(),
+            invoked.and_then(|invoked| ctx.invoked_write(invoked)),
+            missing_nodes(difference).next(),
         ) else {
             return MissingCause::default();
         };
-        let missing = Missing {
-            write: apart.write,
+        let missing = MissingWrite {
+            write: difference.write,
             key,
-            version: apart.version,
+            version: difference.version,
         };
-        match Cause::of(case, node, missing, *rested) {
+        match Cause::find(ctx, node, missing, *rested) {
             // These causes are only temporary, so they do not explain a lasting difference.
-            Cause::Untold
+            Cause::Unknown
             | Cause::NotSent
-            | Cause::Hindered(_)
+            | Cause::Blocked(_)
             | Cause::NotStored
             | Cause::InFlight { .. }
             | Cause::Gap { .. }
@@ -395,60 +413,60 @@ impl MissingCause {
             | Cause::NotShown { .. }
             | Cause::Backlog { .. }
             | Cause::Stopped { .. }
-            | Cause::Waited { .. } => return MissingCause::default(),
+            | Cause::QueuedWhilePaused { .. } => return MissingCause::default(),
             _ => {}
         }
-        let look = Look {
-            node,
-            served: *rested,
-        };
-        let lacking = Lacking::at(case, look, missing);
-        let Some(clause) = lacking.describe_causes(case, missing, Since::JustTold) else {
+        let lookup = Lookup { node, seq: *rested };
+        let replicas = StaleReplicas::single(ctx, lookup, missing);
+        let Some(clause) = replicas.describe_causes(ctx, missing, RelativeTo::LastEvent) else {
             return MissingCause::default();
         };
         let clause = words::cause_at_end(Some(clause));
-        let mut evidence: Vec<Seq> = lacking.evidence().collect();
+        let mut evidence: Vec<Seq> = replicas.evidence().collect();
         // If the clause tells of a crash, the evidence must show the restart too.
-        let restarts = evidence.iter().filter_map(|seq| case.started_again(*seq));
+        let restarts = evidence.iter().filter_map(|seq| ctx.restart_after(*seq));
         let restarts: Vec<Seq> = restarts.collect();
         evidence.extend(restarts);
         MissingCause { clause, evidence }
     }
 }
 
-impl Case<'_> {
+impl Context<'_> {
     /// Whether a record of the evidence names a node.
-    fn names_node(&self, seq: Seq, node: NodeId) -> bool {
+    fn record_names_node(&self, seq: Seq, node: NodeId) -> bool {
         self.record(seq).is_some_and(|record| match record.kind {
             Kind::Sent { from, to, .. } => [from, to].contains(&Place::Node(node)),
-            Kind::HintKept { node: at, home, .. } | Kind::HintGone { node: at, home, .. } => {
-                [at, home].contains(&node)
+            Kind::HintKept {
+                node: keeper, home, ..
             }
-            Kind::Crashed { node: of, .. }
-            | Kind::Restored { node: of, .. }
-            | Kind::Restarted { node: of }
-            | Kind::Promoted { node: of, .. }
-            | Kind::Discarded { node: of, .. }
-            | Kind::Persisted { node: of, .. }
-            | Kind::Stored { node: of, .. } => of == node,
+            | Kind::HintGone {
+                node: keeper, home, ..
+            } => [keeper, home].contains(&node),
+            Kind::Crashed { node: subject, .. }
+            | Kind::Restored { node: subject, .. }
+            | Kind::Restarted { node: subject }
+            | Kind::Promoted { node: subject, .. }
+            | Kind::Discarded { node: subject, .. }
+            | Kind::Persisted { node: subject, .. }
+            | Kind::Stored { node: subject, .. } => subject == node,
             _ => false,
         })
     }
 
     /// The last message that a replica sent before a record.
-    fn says_something(&self, node: NodeId, before: Seq) -> Option<Seq> {
+    fn last_message_from(&self, node: NodeId, before: Seq) -> Option<Seq> {
         let end = self.trace.partition_point(|record| record.seq < before);
-        let from_it = |record: &&Record| match record.kind {
+        let is_from_node = |record: &&Record| match record.kind {
             Kind::Sent { from, .. } => from == Place::Node(node),
             _ => false,
         };
-        let mut records = self.trace[..end].iter().rev().take(LOOK_BACK);
-        records.find(from_it).map(|record| record.seq)
+        let mut records = self.trace[..end].iter().rev().take(STEPS_MAX);
+        records.find(is_from_node).map(|record| record.seq)
     }
 
     /// If the record is a crash, the restart after it.
-    fn started_again(&self, crashed: Seq) -> Option<Seq> {
-        let Kind::Crashed { node, .. } = self.record(crashed)?.kind else {
+    fn restart_after(&self, crashed: Seq) -> Option<Seq> {
+        let Kind::Crashed { node, .. } = self.kind(crashed)? else {
             return None;
         };
         let from = self.trace.partition_point(|record| record.seq < crashed);
@@ -457,9 +475,6 @@ impl Case<'_> {
         restarted.map(|record| record.seq)
     }
 }
-
-/// The largest number of records that one look back visits.
-const LOOK_BACK: usize = 4_000;
 
 #[rustfmt::skip]
 impl Declared for Convergence {

@@ -1,7 +1,7 @@
 //! Linearizable: some order of the operations on a key respects real time and explains what reads returned.
 //!
-//! Each key is judged alone, as a register. Writes are told apart by their numbers, so an addition at the
-//! leader works like a set. A write whose outcome is unknown stays open: it may take effect at any time after
+//! Each key is judged alone, as a register. Writes are identified by their numbers, so an `add` at the
+//! leader counts as writing its result. A write whose outcome is unknown stays open: it may take effect at any time after
 //! its invocation, or never. A refused write never takes effect. A read counts from the moment when its value
 //! arrives. A write has one value. If each replica evaluates a statement itself and reads show two different
 //! results, no order explains that.
@@ -28,6 +28,7 @@
 
 pub(in crate::promise) use monitor::Linearizable;
 
+use monitor::Finding;
 use text::msg;
 
 use crate::primitives::ids::KeyId;
@@ -35,20 +36,22 @@ use crate::promise::declaration::SearchRequest::{Read, Write};
 use crate::promise::declaration::{
     Declaration, Declared, GlossaryEntry, SearchNeeds, SystemClass, WRONG_ANSWER,
 };
-use crate::promise::explain::evidence::in_order;
-use crate::promise::watch::together;
+use crate::promise::explain::sorted_unique;
+use crate::promise::{Context, Monitor, RecordFilter, Violation, together};
 use crate::trace::{Action, Kind, Record, Seq};
 
+mod explain;
 mod monitor;
+mod proof;
 #[cfg(test)]
 mod tests;
 #[cfg(test)]
 mod zones;
 
-/// The result for a history.
+/// Whether the history of a key is linearizable.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Judgement {
-    /// Such an order exists.
+    /// An order of the operations exists that explains all reads.
     Yes,
     /// No such order exists. These records alone prove it, in order.
     No(Vec<Seq>),
@@ -56,7 +59,7 @@ pub enum Judgement {
     Unknown,
 }
 
-/// Judges the operations on one key.
+/// Checks whether the operations on one key in a whole trace are linearizable.
 pub fn linearizable(trace: &[Record], key: KeyId) -> Judgement {
     let mut clients = 0;
     let mut keys = usize::from(key.0) + 1;
@@ -68,31 +71,49 @@ pub fn linearizable(trace: &[Record], key: KeyId) -> Judgement {
             }
         }
     }
-    let mut monitor = Linearizable::of(clients, keys);
+    let mut monitor = Linearizable::with_size(clients, keys);
     let mut proof = None;
     let mut rest = trace;
     while !rest.is_empty() {
-        let what = &rest[..together(rest)];
-        rest = &rest[what.len()..];
-        let concerns = match what[0].kind {
-            Kind::Saw { op, key: of, .. } => of == key && usize::from(op.client.0) < clients,
+        let records = &rest[..together(rest)];
+        rest = &rest[records.len()..];
+        let is_relevant = match records[0].kind {
+            Kind::Saw {
+                op, key: read_key, ..
+            } => read_key == key && usize::from(op.client.0) < clients,
             Kind::Ended { op, .. } | Kind::Recognised { op, .. } => {
                 usize::from(op.client.0) < clients
             }
             Kind::Invoked { .. } => true,
             _ => false,
         };
-        if concerns
-            && let Some(finding) = monitor.look(what)
+        if is_relevant
+            && let Some(finding) = monitor.check(records)
             && proof.is_none()
         {
-            proof = Some(in_order(monitor.proof(&finding)));
+            proof = Some(sorted_unique(monitor.proof(&finding)));
         }
     }
-    match proof {
-        _ if !monitor.is_register(key) => Judgement::Unknown,
-        Some(proof) => Judgement::No(proof),
-        None => Judgement::Yes,
+    if !monitor.is_register(key) {
+        return Judgement::Unknown;
+    }
+    proof.map_or(Judgement::Yes, Judgement::No)
+}
+
+impl Monitor for Linearizable {
+    type Finding = Finding;
+    const FILTER: RecordFilter = RecordFilter::CLIENTS;
+
+    fn observe(&mut self, records: &[Record], findings: &mut Vec<Finding>) {
+        findings.extend(self.check(records));
+    }
+
+    fn times_tested(&self) -> u32 {
+        self.times_tested
+    }
+
+    fn explain(&self, finding: &Finding, ctx: &Context<'_>) -> Violation {
+        self.violation(finding, ctx)
     }
 }
 

@@ -1,5 +1,8 @@
-//! The same judgement for a whole history at once: it computes all zones, sorts them and compares them. It
-//! shares no code with the monitor, so that tests can compare the two.
+//! A reference checker of linearizability, for tests. It shares no code with the monitor, and takes a whole history at once.
+//!
+//! A *cluster* is a write and the reads that saw it. Its *zone* is the interval between its first end and its last beginning: a
+//! forward zone if the end comes first, otherwise a backward zone. A history is linearizable if no forward zones overlap, no
+//! backward zone lies inside a forward one, and no read saw a write that was refused or had not begun.
 
 use crate::primitives::ids::{KeyId, OpId, WriteId};
 use crate::primitives::ordered::{Ordered, sort_by_key};
@@ -8,7 +11,7 @@ use crate::trace::{Action, Kind, Outcome, Record, Seq};
 
 /// Judges the operations on one key.
 pub fn linearizable(trace: &[Record], key: KeyId) -> Judgement {
-    let Some(history) = History::of(trace, key) else {
+    let Some(history) = History::from_trace(trace, key) else {
         return Judgement::Unknown;
     };
     match history.contradiction() {
@@ -32,13 +35,19 @@ struct Cluster {
     /// `None` for the cluster of the empty key, before any write.
     write: Option<Operation>,
     /// Whether a read saw it.
-    read: bool,
+    was_read: bool,
     /// The operation that ends first; `None` if the cluster was before everything.
     ends_first: Option<Operation>,
     /// The operation that begins last; `None` if the cluster was before everything.
     begins_last: Option<Operation>,
-    /// A read that had ended before the write began.
+    /// A read that had ended before the write began, or that saw the write although it was refused.
     too_early: Option<Operation>,
+}
+
+/// The bounds of a cluster's zone, as record numbers plus 1. The number 0 is before everything.
+struct Zone {
+    first_end: u64,
+    last_begin: u64,
 }
 
 /// All clusters of a key.
@@ -52,32 +61,37 @@ type Contradiction = [Option<Operation>; 6];
 
 impl History {
     /// What the trace says about the key; `None` if the key is not a register.
-    fn of(trace: &[Record], key: KeyId) -> Option<History> {
+    fn from_trace(trace: &[Record], key: KeyId) -> Option<History> {
         let empty = Cluster {
             write: None,
-            read: false,
+            was_read: false,
             ends_first: None,
             begins_last: None,
             too_early: None,
         };
         let mut clusters = vec![empty];
-        let mut places: Ordered<WriteId, usize> = Ordered::default();
+        let mut cluster_of: Ordered<WriteId, usize> = Ordered::default();
+        // For each open operation: its invocation, and its cluster if it is a write.
         let mut open: Ordered<OpId, (Seq, Option<usize>)> = Ordered::default();
         let mut reads: Vec<(Option<WriteId>, Operation)> = Vec::new();
         let mut last_saw = None;
         for record in trace {
             match record.kind {
                 Kind::Invoked { op, action } => {
-                    let place = match action {
-                        Action::Write { write, key: of, .. } if of == key => {
-                            let write_of = Operation {
+                    let index = match action {
+                        Action::Write {
+                            write,
+                            key: record_key,
+                            ..
+                        } if record_key == key => {
+                            let operation = Operation {
                                 begins: record.seq,
                                 ends: None,
                                 refused: false,
                             };
-                            places.insert(write, clusters.len());
+                            cluster_of.insert(write, clusters.len());
                             clusters.push(Cluster {
-                                write: Some(write_of),
+                                write: Some(operation),
                                 ..empty
                             });
                             Some(clusters.len() - 1)
@@ -85,11 +99,11 @@ impl History {
                         Action::Read { keys } if keys.contains(key) => None,
                         _ => continue,
                     };
-                    open.insert(op, (record.seq, place));
+                    open.insert(op, (record.seq, index));
                 }
                 Kind::Ended { op, outcome } => {
-                    if let Some((_, Some(place))) = open.remove(op)
-                        && let Some(write) = &mut clusters[place].write
+                    if let Some((_, Some(index))) = open.remove(op)
+                        && let Some(write) = &mut clusters[index].write
                     {
                         match outcome {
                             Outcome::Written { .. } => write.ends = Some(record.seq),
@@ -102,8 +116,11 @@ impl History {
                     }
                 }
                 Kind::Saw {
-                    op, key: of, held, ..
-                } if of == key => {
+                    op,
+                    key: record_key,
+                    held,
+                    ..
+                } if record_key == key => {
                     if last_saw == Some(op) || held.is_merged() {
                         return None;
                     }
@@ -123,15 +140,15 @@ impl History {
         }
         for cluster in &mut clusters[1..] {
             if let Some(write) = cluster.write {
-                cluster.take(write);
+                cluster.add(write);
             }
         }
         for (write, read) in reads {
             // Nobody wrote this value: the trace lacks its beginning.
-            let place = write.map_or(Some(0), |write| places.get(write).copied())?;
-            let cluster = &mut clusters[place];
-            cluster.read = true;
-            cluster.take(read);
+            let index = write.map_or(Some(0), |write| cluster_of.get(write).copied())?;
+            let cluster = &mut clusters[index];
+            cluster.was_read = true;
+            cluster.add(read);
             if cluster
                 .write
                 .is_some_and(|write| write.refused || read.ends < Some(write.begins))
@@ -144,37 +161,40 @@ impl History {
 
     /// Some operations that no order explains, if there are any.
     fn contradiction(&self) -> Option<Contradiction> {
-        let mut lasting: Vec<&Cluster> = Vec::new();
-        let mut brief: Vec<&Cluster> = Vec::new();
+        let mut forward: Vec<&Cluster> = Vec::new();
+        let mut backward: Vec<&Cluster> = Vec::new();
         for cluster in &self.clusters {
             if cluster.too_early.is_some() {
                 return Some([cluster.write, cluster.too_early, None, None, None, None]);
             }
             // A write that nobody saw may never have taken effect, unless it was acknowledged.
-            let happened = cluster.read
+            let happened = cluster.was_read
                 || cluster
                     .write
                     .is_some_and(|write| write.ends.is_some() && !write.refused);
             match cluster.zone() {
-                (first_end, last_begin) if first_end < last_begin => lasting.push(cluster),
-                _ if happened => brief.push(cluster),
+                zone if zone.first_end < zone.last_begin => forward.push(cluster),
+                _ if happened => backward.push(cluster),
                 _ => {}
             }
         }
-        sort_by_key(&mut lasting, |cluster| (0, cluster.zone().0));
-        for pair in lasting.windows(2) {
-            if pair[1].zone().0 < pair[0].zone().1 {
-                return Some(contradiction(pair[0], pair[1]));
+        sort_by_key(&mut forward, |cluster| (0, cluster.zone().first_end));
+        for [earlier, later] in forward.array_windows() {
+            if later.zone().first_end < earlier.zone().last_begin {
+                return Some(contradiction(earlier, later));
             }
         }
-        // Lasting zones do not overlap. So only the last one that begins before this zone can contain it.
-        for brief in brief {
-            let (first_end, last_begin) = brief.zone();
-            let before = lasting.partition_point(|lasting| lasting.zone().0 < last_begin);
+        // Forward zones do not overlap. So only the last one that begins before this zone can contain it.
+        for backward in backward {
+            let Zone {
+                first_end,
+                last_begin,
+            } = backward.zone();
+            let before = forward.partition_point(|forward| forward.zone().first_end < last_begin);
             if let Some(before) = before.checked_sub(1)
-                && first_end < lasting[before].zone().1
+                && first_end < forward[before].zone().last_begin
             {
-                return Some(contradiction(lasting[before], brief));
+                return Some(contradiction(forward[before], backward));
             }
         }
         None
@@ -182,7 +202,7 @@ impl History {
 }
 
 impl Cluster {
-    fn take(&mut self, operation: Operation) {
+    fn add(&mut self, operation: Operation) {
         if self.write.is_some()
             && self
                 .ends_first
@@ -198,13 +218,15 @@ impl Cluster {
         }
     }
 
-    /// When its first operation ends, and when its last one begins; 0 is before everything.
-    fn zone(&self) -> (u64, u64) {
+    fn zone(&self) -> Zone {
         let first_end = self.ends_first.map_or(0, |first| end(&first));
         let last_begin = self
             .begins_last
             .map_or(0, |last| u64::from(last.begins.0) + 1);
-        (first_end, last_begin)
+        Zone {
+            first_end,
+            last_begin,
+        }
     }
 }
 
@@ -214,14 +236,14 @@ fn end(operation: &Operation) -> u64 {
         .map_or(u64::MAX, |ends| u64::from(ends.0) + 1)
 }
 
-fn contradiction(one: &Cluster, other: &Cluster) -> Contradiction {
+fn contradiction(first: &Cluster, second: &Cluster) -> Contradiction {
     [
-        one.write,
-        one.ends_first,
-        one.begins_last,
-        other.write,
-        other.ends_first,
-        other.begins_last,
+        first.write,
+        first.ends_first,
+        first.begins_last,
+        second.write,
+        second.ends_first,
+        second.begins_last,
     ]
 }
 

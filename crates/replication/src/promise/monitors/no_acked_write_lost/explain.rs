@@ -1,21 +1,27 @@
-//! Explains how an acknowledged write was lost, in records and in words.
+//! Explains how an acknowledged write was lost: the sentences, and the records that prove them.
+//!
+//! The story begins with the acknowledgement. It goes on with each [`Gap`], in which only a message had the write, and ends with
+//! the leader that took over without the write, or with the disks that lost it.
 
 use smallvec::SmallVec;
 use text::language::sentences;
 use text::tr;
 
 use crate::primitives::ids::{NodeId, Version, WriteId};
-use crate::promise::explain::answer::Lacking;
-use crate::promise::explain::cause::{Missing, Since};
-use crate::promise::explain::evidence::{Look, in_order};
-use crate::promise::explain::holdings::{Holding, cover, cover_since, of_node};
-use crate::promise::explain::words;
+use crate::promise::explain::cause::RelativeTo;
+use crate::promise::explain::holdings::{
+    Holding, covering_chain, covering_chain_since, holdings_on,
+};
+use crate::promise::explain::lookups::Lookup;
+use crate::promise::explain::missing::MissingWrite;
+use crate::promise::explain::stale_read::StaleReplicas;
+use crate::promise::explain::{sorted_unique, words};
 use crate::promise::monitors::no_acked_write_lost::{Acked, Finding, Gap};
-use crate::promise::sessions::Again;
-use crate::promise::{Case, Promise, Violation};
+use crate::promise::sessions::Retry;
+use crate::promise::{Context, Promise, Violation};
 use crate::trace::{Kind, Record, Seq};
 
-pub(super) fn violation(case: &Case<'_>, finding: &Finding, gaps: &[Gap]) -> Violation {
+pub(super) fn violation(ctx: &Context<'_>, finding: &Finding, gaps: &[Gap]) -> Violation {
     let Finding {
         acked,
         at,
@@ -23,75 +29,79 @@ pub(super) fn violation(case: &Case<'_>, finding: &Finding, gaps: &[Gap]) -> Vio
         older,
     } = *finding;
     let mut evidence = vec![acked.invoked, acked.ended, at];
-    evidence.extend(acked.again.map(|again| again.seq));
+    evidence.extend(acked.retry.map(|retry| retry.recognised));
     let mut sentence = String::new();
     if let Some(Record {
         kind: Kind::Ended { op, .. },
         ..
-    }) = case.record(acked.ended)
+    }) = ctx.record(acked.ended)
     {
         let (who, time) = (
-            case.names().client(op.client),
-            words::moment(case.at(acked.ended)),
+            ctx.names().client(op.client),
+            words::time(ctx.time_of(acked.ended)),
         );
         let (write, sent_again) = (
-            case.write_in_words(acked.write, acked.invoked),
-            Again::retry_clause(acked.again),
+            ctx.describe_write(acked.write, acked.invoked),
+            Retry::clause(acked.retry),
         );
-        let said = Acknowledgement::of(case, &acked);
-        evidence.extend(said.map(|said| said.seq));
-        let heard = match said {
-            Some(said) => tr!(
+        let ack = Acknowledgement::find(ctx, &acked);
+        evidence.extend(ack.map(|ack| ack.seq));
+        let ack_clause = match ack {
+            Some(ack) => tr!(
                 "{who} heard “done” for {write} at {time} from {replica}",
                 write = words::appended(&write, &sent_again),
-                replica = case.names().node(said.node)
+                replica = ctx.names().node(ack.node)
             ),
             None => tr!("{who} heard “done” for {write}{sent_again} at {time}"),
         };
-        let mut lost = Lost {
-            upto: at,
+        let mut loss = Loss {
+            last_disk_lost: at,
             acked,
-            missing: Missing {
+            missing: MissingWrite {
                 write: acked.write,
                 key: acked.key,
                 version: acked.version,
             },
-            said,
+            ack,
             at,
-            back: None,
+            last_gap_end: None,
         };
-        let mut told = Vec::new();
+        let mut parts = Vec::new();
         for gap in gaps
             .iter()
             .filter(|gap| gap.write == acked.write && gap.since >= acked.ended)
         {
-            let before = Lost {
+            let before_gap = Loss {
                 at: gap.since,
-                upto: gap.since,
-                ..lost
+                last_disk_lost: gap.since,
+                ..loss
             };
-            told.extend(before.with_its_disks(case, &heard, &mut evidence));
-            told.push(in_a_message(case, gap, at, &mut evidence));
-            lost.back = Some(gap.until);
+            parts.extend(before_gap.describe_disk_losses(ctx, &ack_clause, &mut evidence));
+            parts.push(describe_gap(ctx, gap, at, &mut evidence));
+            loss.last_gap_end = Some(gap.until);
         }
-        let rests = |record: &Record| matches!(record.kind, Kind::Rested { .. });
-        if older.is_some() || case.record(at).is_some_and(rests) {
-            lost.upto = lost.ceased(case);
+        let is_rest = |record: &Record| matches!(record.kind, Kind::Rested { .. });
+        if older.is_some() || ctx.record(at).is_some_and(is_rest) {
+            loss.last_disk_lost = loss.find_last_disk_loss(ctx);
         }
-        told.extend(match (promoted, lost.back) {
-            (Some(promoted), None) => lost.to_a_leader(case, &heard, promoted, &mut evidence),
-            (None, back) if back != Some(at) => lost.with_its_disks(case, &heard, &mut evidence),
+        parts.extend(match (promoted, loss.last_gap_end) {
+            (Some(promoted), None) => {
+                loss.describe_failover(ctx, &ack_clause, promoted, &mut evidence)
+            }
+            (None, last_gap_end) if last_gap_end != Some(at) => {
+                loss.describe_disk_losses(ctx, &ack_clause, &mut evidence)
+            }
             _ => Vec::from_iter(
-                took_over(case, at, acked.write).map(|clause| words::full_stop(&clause)),
+                promotion_clause(ctx, at, acked.write).map(|clause| words::full_stop(&clause)),
             ),
         });
-        told.extend(older.map(|older| lost.an_older_value(case, older, &mut evidence)));
-        sentence = sentences(&told);
+        parts.extend(older.map(|older| loss.describe_older_value(ctx, older, &mut evidence)));
+        sentence = sentences(&parts);
     }
     Violation::new(
         Promise::NoAckedWriteLost,
         at,
-        in_order(evidence),
+        sorted_unique(evidence),
         match promoted {
             Some(_) => tr!("“Done”, but the new leader does not have it"),
             None => tr!("“Done”, but no disk has it"),
@@ -101,11 +111,14 @@ pub(super) fn violation(case: &Case<'_>, finding: &Finding, gaps: &[Gap]) -> Vio
     )
 }
 
-/// What became of the message that had the write during a gap. The write is lost from the record `lost` on.
-fn in_a_message(case: &Case<'_>, gap: &Gap, lost: Seq, evidence: &mut Vec<Seq>) -> String {
+/// What became of the message that had the write during a gap. The write is lost from the record `lost_at` on.
+fn describe_gap(ctx: &Context<'_>, gap: &Gap, lost_at: Seq, evidence: &mut Vec<Seq>) -> String {
     evidence.extend([gap.since, gap.carrier.sent, gap.until]);
-    let (write, replica) = (words::chip(gap.write), case.names().node(gap.carrier.to));
-    if gap.until != lost || took_over(case, lost, gap.write).is_some() {
+    let (write, replica) = (
+        words::write_label(gap.write),
+        ctx.names().node(gap.carrier.to),
+    );
+    if gap.until != lost_at || promotion_clause(ctx, lost_at, gap.write).is_some() {
         return tr!("{write} was still on its way to {replica}.");
     }
     evidence.extend(gap.carrier.delivered);
@@ -113,15 +126,15 @@ fn in_a_message(case: &Case<'_>, gap: &Gap, lost: Seq, evidence: &mut Vec<Seq>) 
 }
 
 /// If the record is a promotion: the clause that the new leader missed the write.
-fn took_over(case: &Case<'_>, promoted: Seq, write: WriteId) -> Option<String> {
-    let record = case.record(promoted)?;
+fn promotion_clause(ctx: &Context<'_>, promoted: Seq, write: WriteId) -> Option<String> {
+    let record = ctx.record(promoted)?;
     let Kind::Promoted { node, epoch, .. } = record.kind else {
         return None;
     };
     let (leader, when, write) = (
-        case.names().node(node),
-        words::moment(record.at),
-        words::chip(write),
+        ctx.names().node(node),
+        words::time(record.at),
+        words::write_label(write),
     );
     Some(tr!(
         "{leader} became leader of epoch {epoch} at {when}, without {write}"
@@ -136,78 +149,82 @@ struct Acknowledgement {
 }
 
 impl Acknowledgement {
-    fn of(case: &Case<'_>, acked: &Acked) -> Option<Acknowledgement> {
-        let said = case.index.acknowledged(acked.write);
-        let said = case.record(said.filter(|said| *said < acked.ended)?)?;
-        match said.kind {
-            Kind::Acknowledged { node, .. } => Some(Acknowledgement {
-                node,
-                seq: said.seq,
-            }),
+    fn find(ctx: &Context<'_>, acked: &Acked) -> Option<Acknowledgement> {
+        let seq = ctx.index.acknowledged(acked.write)?;
+        match ctx.kind(seq)? {
+            Kind::Acknowledged { node, .. } if seq < acked.ended => {
+                Some(Acknowledgement { node, seq })
+            }
             _ => None,
         }
     }
 }
 
-/// An acknowledged write that was lost.
+/// A lost write, as it is being explained.
 #[derive(Clone, Copy, Debug)]
-struct Lost {
+struct Loss {
     acked: Acked,
-    missing: Missing,
-    said: Option<Acknowledgement>,
+    missing: MissingWrite,
+    ack: Option<Acknowledgement>,
+    /// The record from which the write is lost.
     at: Seq,
-    /// When the last disk lost it.
-    upto: Seq,
-    /// The end of its last gap. What came before that has been told.
-    back: Option<Seq>,
+    /// The record in which the last disk lost the write.
+    last_disk_lost: Seq,
+    /// The end of the write's last gap. What came before that has been described.
+    last_gap_end: Option<Seq>,
 }
 
-/// The sentence for a clause that ends with the replica that said "done". It tells if that replica had the write.
-fn which_had_it(case: &Case<'_>, clause: &str, had_it: bool) -> String {
-    match case.scenario.settings.flush_us {
-        _ if !had_it => words::full_stop(clause),
+/// Completes a clause that ends with the replica that acknowledged the write, by saying whether that replica had the write.
+fn ack_sentence(ctx: &Context<'_>, clause: &str, had_it: bool) -> String {
+    if !had_it {
+        return words::full_stop(clause);
+    }
+    match ctx.scenario.settings.flush_us {
         None => tr!(context: "a replica had the write", "{clause}, which had it on its disk."),
         // The write may have been only in the disk's cache.
         Some(_) => tr!(context: "a replica had the write", "{clause}, which had it."),
     }
 }
 
-impl Lost {
+impl Loss {
     /// What happened to the replica that had the write, and which leader took over without it, and why.
-    fn to_a_leader(
+    fn describe_failover(
         self,
-        case: &Case<'_>,
-        heard: &str,
+        ctx: &Context<'_>,
+        ack_clause: &str,
         promoted: Seq,
         evidence: &mut Vec<Seq>,
     ) -> Vec<String> {
-        let Lost { acked, missing, .. } = self;
+        let Loss { acked, missing, .. } = self;
         // If this leader misses the write because it followed an earlier leader without it, the earlier one
         // is the cause.
-        let lacking = self.lacking(case, promoted);
-        let left_behind = lacking.as_ref().and_then(Lacking::left_behind);
-        if let Some(earlier) = left_behind
+        let stale_replicas = self.why_leader_missed(ctx, promoted);
+        let earlier_promotion = stale_replicas
+            .as_ref()
+            .and_then(StaleReplicas::promotion_without_write);
+        if let Some(earlier) = earlier_promotion
             && promoted < acked.ended
         {
-            return self.to_a_leader(case, heard, earlier, evidence);
+            return self.describe_failover(ctx, ack_clause, earlier, evidence);
         }
         let Some(Record {
             at,
             kind: Kind::Promoted { node, epoch, .. },
             ..
-        }) = case.record(promoted)
+        }) = ctx.record(promoted)
         else {
-            return vec![words::full_stop(heard)];
+            return vec![words::full_stop(ack_clause)];
         };
         evidence.push(promoted);
-        let (mut told, held_until) = self.at_who_said_done(case, heard, *node, evidence);
+        let (mut parts, others_held_from) =
+            self.describe_acking_replica(ctx, ack_clause, *node, evidence);
         if acked.ended < promoted
-            && let Some(from) = held_until
+            && let Some(from) = others_held_from
         {
-            evidence.extend(self.held_elsewhere(case, from, *node));
+            evidence.extend(self.other_disks_evidence(ctx, from, *node));
         }
-        let (leader, when) = (case.names().node(*node), words::moment(*at));
-        let write = words::chip(acked.write);
+        let (leader, when) = (ctx.names().node(*node), words::time(*at));
+        let write = words::write_label(acked.write);
         let mut clause = if promoted < acked.ended {
             tr!(
                 "But {clause}",
@@ -215,87 +232,91 @@ impl Lost {
                     tr!("{leader} had become leader of epoch {epoch} at {when}, without {write}")
             )
         } else {
-            took_over(case, promoted, acked.write).unwrap_or_default()
+            promotion_clause(ctx, promoted, acked.write).unwrap_or_default()
         };
-        if let Some(lacking) = lacking
-            && let Some(cause) = lacking.describe_causes(case, missing, Since::JustTold)
+        if let Some(stale_replicas) = stale_replicas
+            && let Some(cause) = stale_replicas.describe_causes(ctx, missing, RelativeTo::LastEvent)
         {
             clause = words::with_cause(&clause, &cause);
-            evidence.extend(lacking.evidence());
+            evidence.extend(stale_replicas.evidence());
         }
-        told.push(words::full_stop(&clause));
-        told
+        parts.push(words::full_stop(&clause));
+        parts
     }
 
     /// Whether the replica that acknowledged the write had it, and what happened to that replica, in sentences
-    /// that begin with the clause `heard`. Also the record from which other replicas must have held the
+    /// that begin with the clause `ack_clause`. Also the record from which other replicas must have held the
     /// write, if they must.
-    fn at_who_said_done(
+    fn describe_acking_replica(
         self,
-        case: &Case<'_>,
-        heard: &str,
+        ctx: &Context<'_>,
+        ack_clause: &str,
         leader: NodeId,
         evidence: &mut Vec<Seq>,
     ) -> (Vec<String>, Option<Seq>) {
         let ended = self.acked.ended;
-        let Some(said) = self.said else {
-            return (vec![words::full_stop(heard)], Some(ended));
+        let Some(ack) = self.ack else {
+            return (vec![words::full_stop(ack_clause)], Some(ended));
         };
-        let on_disk = case.persisted(said.node, (self.missing.write, self.missing.key), ended);
+        let on_disk = ctx.first_persisted(ack.node, (self.missing.write, self.missing.key), ended);
         evidence.extend(on_disk);
-        let mut told = vec![which_had_it(case, heard, on_disk.is_some())];
-        let mut held_until = on_disk.map_or(Some(ended), |_| None);
-        // If it is also the new leader, its crash is already told as the cause.
-        if said.node != leader
-            && let Some(crashed) = self.crashed(case, said.node)
+        let mut parts = vec![ack_sentence(ctx, ack_clause, on_disk.is_some())];
+        let mut others_held_from = on_disk.is_none().then_some(ended);
+        // If it is also the new leader, its crash is already given as the cause.
+        if ack.node != leader
+            && let Some(crashed) = self.crash_of(ctx, ack.node)
         {
             evidence.push(crashed.seq);
             let disk_lost = matches!(crashed.kind, Kind::Crashed { disk_lost, .. } if disk_lost);
             if disk_lost {
-                held_until = Some(ended.max(crashed.seq));
+                others_held_from = Some(ended.max(crashed.seq));
             }
             let and_disk_lost = if disk_lost {
                 tr!(", and its disk was lost")
             } else {
                 ""
             };
-            told.push(tr!(
+            parts.push(tr!(
                 "{replica} crashed at {time}{and_disk_lost}.",
-                replica = case.names().node(said.node),
-                time = words::moment(crashed.at)
+                replica = ctx.names().node(ack.node),
+                time = words::time(crashed.at)
             ));
         }
-        (told, held_until)
+        (parts, others_held_from)
     }
 
     /// Why a leader missed the write; `None` if the write was made only later.
-    fn lacking(self, case: &Case<'_>, promoted: Seq) -> Option<Lacking> {
-        let kind = case.record(promoted).map(|record| record.kind);
-        let Some(Kind::Promoted { node, .. }) = kind else {
+    fn why_leader_missed(self, ctx: &Context<'_>, promoted: Seq) -> Option<StaleReplicas> {
+        let Kind::Promoted { node, .. } = ctx.kind(promoted)? else {
             return None;
         };
-        let served = promoted;
-        let lacking = || Lacking::at(case, Look { node, served }, self.missing);
-        (self.acked.invoked < promoted).then(lacking)
+        let seq = promoted;
+        (self.acked.invoked < promoted)
+            .then(|| StaleReplicas::single(ctx, Lookup { node, seq }, self.missing))
     }
 
     /// The crash from which a replica had not recovered.
-    fn crashed<'a>(self, case: &Case<'a>, node: NodeId) -> Option<&'a Record> {
-        let partition = case.scenario.partition_of(self.missing.key);
-        case.record(case.crashed(node, partition, self.acked.invoked, self.at)?)
+    fn crash_of<'a>(self, ctx: &Context<'a>, node: NodeId) -> Option<&'a Record> {
+        let partition = ctx.scenario.partition_of(self.missing.key);
+        ctx.record(ctx.unrecovered_crash(node, partition, self.acked.invoked, self.at)?)
     }
 
     /// The records which prove that a disk held the write from this record on. Leaves out the replica that
     /// acknowledged it, and the leader.
-    fn held_elsewhere(self, case: &Case<'_>, from: Seq, leader: NodeId) -> SmallVec<Seq, 4> {
-        let said = self.said.map(|said| said.node);
-        let nodes = case.scenario.structure.replicas();
+    fn other_disks_evidence(
+        self,
+        ctx: &Context<'_>,
+        from: Seq,
+        leader: NodeId,
+    ) -> SmallVec<Seq, 4> {
+        let acking_node = self.ack.map(|ack| ack.node);
+        let nodes = ctx.scenario.structure.replicas();
         let mut others = nodes
-            .filter(|node| *node != leader && Some(*node) != said)
-            .flat_map(|node| of_node(case, node, self.missing, (None, self.at)));
+            .filter(|node| *node != leader && Some(*node) != acking_node)
+            .flat_map(|node| holdings_on(ctx, node, self.missing, (None, self.at)));
         match others.find(|holding| holding.since < from) {
             Some(holding) => SmallVec::from_iter([holding.since]),
-            None => cover(case, self.missing, (from, self.at), None, None)
+            None => covering_chain(ctx, self.missing, (from, self.at), None, None)
                 .iter()
                 .flat_map(|holding| [Some(holding.since), holding.until])
                 .flatten()
@@ -304,36 +325,51 @@ impl Lost {
     }
 
     /// How the disks with the write lost it, one after another.
-    fn with_its_disks(self, case: &Case<'_>, heard: &str, evidence: &mut Vec<Seq>) -> Vec<String> {
-        let Lost {
+    fn describe_disk_losses(
+        self,
+        ctx: &Context<'_>,
+        ack_clause: &str,
+        evidence: &mut Vec<Seq>,
+    ) -> Vec<String> {
+        let Loss {
             acked,
             missing,
             at,
-            upto,
+            last_disk_lost,
             ..
         } = self;
         if at == acked.ended {
             return vec![
-                words::full_stop(heard),
-                self.before_it_was_told(case, evidence),
+                words::full_stop(ack_clause),
+                self.describe_loss_before_ack(ctx, evidence),
             ];
         }
-        let last = case.record(upto).and_then(|record| node_of(record.kind));
-        let (chain, mut told) = if let Some(back) = self.back {
-            let chain = cover_since(
-                case,
+        let last_node = ctx
+            .record(last_disk_lost)
+            .and_then(|record| node_of(record.kind));
+        let (chain, mut parts) = if let Some(last_gap_end) = self.last_gap_end {
+            let chain = covering_chain_since(
+                ctx,
                 missing,
-                Some(Seq(back.0 - 1)),
-                (back, upto),
+                Some(Seq(last_gap_end.0 - 1)),
+                (last_gap_end, last_disk_lost),
                 None,
-                last,
+                last_node,
             );
             (chain.unwrap_or_default(), Vec::new())
         } else {
-            let first = self.said.and_then(|said| self.held_by(case, said.node));
+            let first = self
+                .ack
+                .and_then(|ack| self.holding_before_ack(ctx, ack.node));
             (
-                cover(case, missing, (acked.ended, upto), first, last),
-                vec![which_had_it(case, heard, first.is_some())],
+                covering_chain(
+                    ctx,
+                    missing,
+                    (acked.ended, last_disk_lost),
+                    first,
+                    last_node,
+                ),
+                vec![ack_sentence(ctx, ack_clause, first.is_some())],
             )
         };
         for holding in &chain {
@@ -342,70 +378,74 @@ impl Lost {
                 continue;
             };
             evidence.push(until);
-            let clause = gone(case, until, Tense::Told);
-            told.push(if until == at {
+            let clause = loss_clause(ctx, until, Tense::Past);
+            parts.push(if until == at {
                 tr!(context: "“it” is a write", "{clause}, and no other disk has it.")
             } else {
                 words::full_stop(&clause)
             });
         }
-        told
+        parts
     }
 
-    /// When the last disk lost it.
-    fn ceased(self, case: &Case<'_>) -> Seq {
-        let nodes = case.scenario.structure.replicas();
-        let all = nodes.flat_map(|node| of_node(case, node, self.missing, (None, self.at)));
+    /// The record in which the last disk lost the write.
+    fn find_last_disk_loss(self, ctx: &Context<'_>) -> Seq {
+        let nodes = ctx.scenario.structure.replicas();
+        let all = nodes.flat_map(|node| holdings_on(ctx, node, self.missing, (None, self.at)));
         all.filter_map(|holding| holding.until)
             .max()
             .unwrap_or(self.at)
     }
 
-    /// Replicas have forgotten the deletion, and one of them has an older value. Returns nothing if no disk
-    /// would hold the deletion anyway.
-    fn an_older_value(
+    /// The sentence about a replica with an older value, after replicas have forgotten a deletion. Empty if no disk would hold
+    /// the deletion anyway.
+    fn describe_older_value(
         self,
-        case: &Case<'_>,
+        ctx: &Context<'_>,
         (node, version): (NodeId, Version),
         evidence: &mut Vec<Seq>,
     ) -> String {
-        let (missing, upto) = (self.missing, Seq(self.at.0 + 1));
-        let partition = case.scenario.partition_of(missing.key);
-        let of = |node| case.of_replica(node, partition, Seq(0), upto).rev();
-        let is_gone = |record: &&Record| matches!(record.kind, Kind::TombstoneGone { .. });
-        let mut known = evidence.iter().filter_map(|seq| case.record(*seq));
-        if !known.any(|record| is_gone(&record)) {
-            if self.upto == self.at {
+        let (missing, end) = (self.missing, Seq(self.at.0 + 1));
+        let partition = ctx.scenario.partition_of(missing.key);
+        let history = |node| ctx.replica_records(node, partition, Seq(0), end).rev();
+        let is_tombstone_gone =
+            |record: &&Record| matches!(record.kind, Kind::TombstoneGone { .. });
+        let mut cited = evidence.iter().filter_map(|seq| ctx.record(*seq));
+        if !cited.any(|record| is_tombstone_gone(&record)) {
+            if self.last_disk_lost == self.at {
                 return String::new();
             }
-            let is_it =
-                |record: &&Record| is_gone(record) && missing.is_held_after(record) == Some(false);
-            let all = case.scenario.structure.replicas();
-            let gone = all.filter_map(|node| of(node).find(is_it));
+            let forgets_write = |record: &&Record| {
+                is_tombstone_gone(record) && missing.is_held_after(record) == Some(false)
+            };
+            let nodes = ctx.scenario.structure.replicas();
+            let gone = nodes.filter_map(|node| history(node).find(forgets_write));
             evidence.extend(gone.map(|record| record.seq).max());
         }
-        let older = of(node).find_map(|record| match record.kind {
+        let older = history(node).find_map(|record| match record.kind {
             Kind::Stored {
                 key,
-                version: of,
+                version: stored,
                 write,
                 ..
-            } if (key, of) == (missing.key, version) => Some((record.seq, write)),
+            } if (key, stored) == (missing.key, version) => Some((record.seq, write)),
             _ => None,
         });
         older.map_or_else(String::new, |(seq, write)| {
             evidence.push(seq);
-            let (replica, write) = (case.names().node(node), words::chip(write));
+            let (replica, write) = (ctx.names().node(node), words::write_label(write));
             tr!("But {replica} has {write}, which is older.")
         })
     }
 
-    /// The disk that had held the write was gone before the client heard "done".
-    fn before_it_was_told(self, case: &Case<'_>, evidence: &mut Vec<Seq>) -> String {
-        let of_said = self.said.and_then(|said| self.held_by(case, said.node));
-        let nodes = case.scenario.structure.replicas();
-        let mut all = nodes.flat_map(|node| of_node(case, node, self.missing, (None, self.at)));
-        let gone_last = || {
+    /// The sentence for a write that had left its last disk before the acknowledgement reached the client.
+    fn describe_loss_before_ack(self, ctx: &Context<'_>, evidence: &mut Vec<Seq>) -> String {
+        let on_acking_replica = self
+            .ack
+            .and_then(|ack| self.holding_before_ack(ctx, ack.node));
+        let nodes = ctx.scenario.structure.replicas();
+        let mut all = nodes.flat_map(|node| holdings_on(ctx, node, self.missing, (None, self.at)));
+        let lost_last = || {
             all.by_ref().fold(None, |last: Option<Holding>, holding| {
                 if last.is_some_and(|last| last.until >= holding.until) {
                     last
@@ -414,27 +454,25 @@ impl Lost {
                 }
             })
         };
-        match of_said.or_else(gone_last) {
+        match on_acking_replica.or_else(lost_last) {
             Some(Holding {
                 since,
                 until: Some(until),
                 ..
             }) => {
                 evidence.extend([since, until]);
-                let clause = gone(case, until, Tense::Before);
+                let clause = loss_clause(ctx, until, Tense::PastPerfect);
                 tr!(context: "“it” is a write", "But {clause}, and no disk held it.")
             }
             _ => tr!(context: "“it” is a write", "No disk held it.").to_owned(),
         }
     }
 
-    /// The time that a replica's disk held the write itself, if that began before the client heard "done".
-    fn held_by(self, case: &Case<'_>, node: NodeId) -> Option<Holding> {
-        let all = of_node(case, node, self.missing, (None, self.at));
-        let mut before = all
-            .into_iter()
-            .filter(|holding| holding.is_itself && holding.since < self.acked.ended);
-        before.next()
+    /// The interval in which a replica's disk held the write itself, if that began before the client got the acknowledgement.
+    fn holding_before_ack(self, ctx: &Context<'_>, node: NodeId) -> Option<Holding> {
+        let all = holdings_on(ctx, node, self.missing, (None, self.at));
+        all.into_iter()
+            .find(|holding| holding.is_exact_write && holding.since < self.acked.ended)
     }
 }
 
@@ -453,18 +491,18 @@ pub(super) fn node_of(kind: Kind) -> Option<NodeId> {
     }
 }
 
-/// Whether the sentence tells it as the next event, or as something that had happened before.
+/// Whether a clause describes the next event, or one that had happened before.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Tense {
-    Told,
-    Before,
+    Past,
+    PastPerfect,
 }
 
 /// How a disk lost the write, without a full stop: "A lost its disk at 4.1 s".
-fn gone(case: &Case<'_>, until: Seq, tense: Tense) -> String {
+fn loss_clause(ctx: &Context<'_>, until: Seq, tense: Tense) -> String {
     let Some(&Record {
         at, kind, cause, ..
-    }) = case.record(until)
+    }) = ctx.record(until)
     else {
         return String::new();
     };
@@ -477,67 +515,67 @@ fn gone(case: &Case<'_>, until: Seq, tense: Tense) -> String {
     else {
         return String::new();
     };
-    let (replica, when) = (case.names().node(node), words::moment(at));
+    let (replica, when) = (ctx.names().node(node), words::time(at));
     match kind {
         Kind::Discarded { .. } => match tense {
-            Tense::Told => tr!(context: "“it” is a write", "{replica} discarded it at {when}"),
-            Tense::Before => {
+            Tense::Past => tr!(context: "“it” is a write", "{replica} discarded it at {when}"),
+            Tense::PastPerfect => {
                 tr!(context: "“it” is a write", "{replica} had discarded it at {when}")
             }
         },
         Kind::Crashed { .. } => match tense {
-            Tense::Told => tr!("{replica} lost its disk at {when}"),
-            Tense::Before => tr!("{replica} had lost its disk at {when}"),
+            Tense::Past => tr!("{replica} lost its disk at {when}"),
+            Tense::PastPerfect => tr!("{replica} had lost its disk at {when}"),
         },
         Kind::Restored { .. } if cause.is_some() => match tense {
-            Tense::Told => {
+            Tense::Past => {
                 tr!("{replica} crashed at {when}, before the write was flushed to its disk")
             }
-            Tense::Before => {
+            Tense::PastPerfect => {
                 tr!("{replica} had crashed at {when}, before the write was flushed to its disk")
             }
         },
         Kind::Restored { as_of, .. } => {
-            let data_time = words::moment(as_of);
+            let data_time = words::time(as_of);
             match tense {
-                Tense::Told => {
+                Tense::Past => {
                     tr!("{replica}’s disk was replaced at {when} by older data, of {data_time}")
                 }
-                Tense::Before => tr!(
+                Tense::PastPerfect => tr!(
                     "{replica}’s disk had been replaced at {when} by older data, of {data_time}"
                 ),
             }
         }
         Kind::Stored { write, .. } => {
-            let write = words::chip(write);
+            let write = words::write_label(write);
             match tense {
-                Tense::Told => tr!("{replica} put {write}, which is older, in its place at {when}"),
-                Tense::Before => {
+                Tense::Past => tr!("{replica} put {write}, which is older, in its place at {when}"),
+                Tense::PastPerfect => {
                     tr!("{replica} had put {write}, which is older, in its place at {when}")
                 }
             }
         }
         Kind::TombstoneGone { .. } => match tense {
-            Tense::Told => tr!("{replica} forgot the deletion at {when}"),
-            Tense::Before => tr!("{replica} had forgotten the deletion at {when}"),
+            Tense::Past => tr!("{replica} forgot the deletion at {when}"),
+            Tense::PastPerfect => tr!("{replica} had forgotten the deletion at {when}"),
         },
         Kind::HintGone { home, expired, .. } => {
-            let other_replica = case.names().node(home);
+            let other_replica = ctx.names().node(home);
             if expired {
                 match tense {
-                    Tense::Told => {
+                    Tense::Past => {
                         tr!(context: "“it” is a write", "{replica}, which had kept it for {other_replica}, dropped it because it was too old at {when}")
                     }
-                    Tense::Before => {
+                    Tense::PastPerfect => {
                         tr!(context: "“it” is a write", "{replica}, which had kept it for {other_replica}, had dropped it because it was too old at {when}")
                     }
                 }
             } else {
                 match tense {
-                    Tense::Told => {
+                    Tense::Past => {
                         tr!(context: "“it” is a write", "{replica}, which had kept it for {other_replica}, delivered it at {when}")
                     }
-                    Tense::Before => {
+                    Tense::PastPerfect => {
                         tr!(context: "“it” is a write", "{replica}, which had kept it for {other_replica}, had delivered it at {when}")
                     }
                 }

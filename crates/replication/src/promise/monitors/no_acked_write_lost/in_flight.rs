@@ -1,4 +1,4 @@
-//! The messages that can still bring a write to a disk.
+//! Tracks the messages that can still bring a write to a disk. While one does, a write that no disk has is not lost yet.
 //!
 //! A message counts from its sending until it is dropped, finds its receiver down, or the receiver is done with it.
 
@@ -15,13 +15,23 @@ pub(super) struct InFlight {
     /// In the order of their sending.
     on_wire: Vec<Carrier>,
     delivered: Vec<Carrier>,
-    /// When the whole system is restored, which makes all messages void.
-    void_at: Vec<SimTime>,
-    /// The script's crashes: from when on, which nodes they may hit, as bits, and whether the node's messages are dropped.
-    crashes: Vec<(SimTime, u16, bool)>,
+    /// The times at which the whole system is restored, which discards all messages.
+    full_restores: Vec<SimTime>,
+    crashes: Vec<ScriptedCrash>,
 }
 
-/// A message with writes.
+/// A crash or a restore of a node in the scenario's script.
+#[derive(Clone, Copy, Debug)]
+struct ScriptedCrash {
+    /// The earliest time at which it can happen.
+    at: SimTime,
+    /// The nodes that it may hit, as bits.
+    nodes: u16,
+    /// Whether it drops the messages that the node has sent.
+    drops_messages: bool,
+}
+
+/// A message that carries writes.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Carrier {
     pub sent: Seq,
@@ -61,7 +71,7 @@ impl InFlight {
         for entry in &scenario.script {
             let nodes = match entry.does {
                 Intervention::Restore { node: None, .. } => {
-                    in_flight.void_at.push(entry.at);
+                    in_flight.full_restores.push(entry.at);
                     continue;
                 }
                 Intervention::Crash {
@@ -71,29 +81,29 @@ impl InFlight {
                 Intervention::Crash { .. } | Intervention::Restore { .. } => u16::MAX,
                 _ => continue,
             };
-            in_flight.crashes.push((
-                entry.at,
+            in_flight.crashes.push(ScriptedCrash {
+                at: entry.at,
                 nodes,
-                scenario.entry_has(entry.entry, "drops_messages"),
-            ));
+                drops_messages: scenario.entry_has(entry.entry, "drops_messages"),
+            });
         }
         in_flight
     }
 
-    /// Takes the next record, after the disks have taken it.
-    pub fn take(&mut self, record: &Record, disks: &Disks) {
+    /// Processes the next record, after `disks` has processed it.
+    pub fn observe(&mut self, record: &Record, disks: &Disks) {
         match record.kind {
-            Kind::Sent { .. } => self.send(record, disks),
+            Kind::Sent { .. } => self.on_sent(record, disks),
             Kind::Delivered | Kind::Undelivered | Kind::Dropped => {
-                let place = self
+                let index = self
                     .on_wire
                     .partition_point(|carrier| Some(carrier.sent) < record.cause);
                 while self
                     .on_wire
-                    .get(place)
+                    .get(index)
                     .is_some_and(|carrier| Some(carrier.sent) == record.cause)
                 {
-                    let mut carrier = self.on_wire.remove(place);
+                    let mut carrier = self.on_wire.remove(index);
                     if matches!(record.kind, Kind::Delivered) {
                         carrier.delivered = Some(record.seq);
                         self.delivered.push(carrier);
@@ -103,15 +113,17 @@ impl InFlight {
             Kind::Crashed { node, .. } if self.drops_messages(node, record.at) => self
                 .on_wire
                 .retain(|carrier| carrier.from != Place::Node(node)),
-            Kind::Restored { .. } if self.void_at.contains(&record.at) => self.on_wire.clear(),
+            Kind::Restored { .. } if self.full_restores.contains(&record.at) => {
+                self.on_wire.clear()
+            }
             _ => {}
         }
         self.delivered
-            .retain(|carrier| !carrier.ends_with(record, disks));
+            .retain(|carrier| !carrier.is_finished_by(record, disks));
     }
 
-    /// The messages that carry a write, which has left its last disk with this record.
-    pub fn carrying(&self, acked: &Acked, gone: &Kind, disks: &Disks) -> Vec<Carrier> {
+    /// The messages that carry a write, which has left its last disk with the record `loss`.
+    pub fn carrying(&self, acked: &Acked, loss: &Kind, disks: &Disks) -> Vec<Carrier> {
         let carries = |carrier: &&Carrier| match (carrier.payload, acked.version, disks) {
             (
                 Payload::Entries(partition, first, last),
@@ -126,7 +138,7 @@ impl InFlight {
             }
             (Payload::Write(write), ..) => write == acked.write,
             (Payload::Held(key, version), ..) => {
-                wiped(gone).map(Place::Node) == Some(carrier.from)
+                wiped(loss).map(Place::Node) == Some(carrier.from)
                     && (key, version) == (acked.key, acked.version)
             }
             _ => false,
@@ -136,9 +148,11 @@ impl InFlight {
 
     /// Brings a carrier up to date. Returns whether it still counts.
     pub fn refresh(&self, carrier: &mut Carrier) -> bool {
-        let now = self.all().find(|now| now.sent == carrier.sent);
-        now.inspect(|now| carrier.delivered = now.delivered)
-            .is_some()
+        let current = self.all().find(|current| current.sent == carrier.sent);
+        if let Some(current) = current {
+            carrier.delivered = current.delivered;
+        }
+        current.is_some()
     }
 
     /// Whether a crash is certain to drop the node's messages. Then the crash is the loss, not the records that follow it.
@@ -146,15 +160,15 @@ impl InFlight {
         let possible = self
             .crashes
             .iter()
-            .filter(|(at, nodes, _)| *at <= now && nodes & node.bit() != 0);
-        possible.map(|(.., drops)| *drops).min() == Some(true)
+            .filter(|crash| crash.at <= now && crash.nodes & node.bit() != 0);
+        possible.map(|crash| crash.drops_messages).min() == Some(true)
     }
 
     fn all(&self) -> impl Iterator<Item = &Carrier> {
         self.delivered.iter().chain(&self.on_wire)
     }
 
-    fn send(&mut self, record: &Record, disks: &Disks) {
+    fn on_sent(&mut self, record: &Record, disks: &Disks) {
         use MessageKind as M;
         let Kind::Sent {
             from,
@@ -204,7 +218,7 @@ impl InFlight {
 
 impl Carrier {
     /// Whether a record shows that the receiver of this delivered message has stored all that it will.
-    fn ends_with(&self, record: &Record, disks: &Disks) -> bool {
+    fn is_finished_by(&self, record: &Record, disks: &Disks) -> bool {
         use MessageKind as M;
         match (record.kind, self.payload, disks) {
             (Kind::Crashed { node, .. }, ..) => node == self.to,

@@ -1,4 +1,6 @@
-//! Acknowledged writes in a system with one log.
+//! Finds lost acknowledged writes in a system with a single leader, where each write is an entry in a partition's log.
+//!
+//! An entry is lost when a leader of a higher epoch is promoted without it, or when no disk has it any more.
 
 use crate::facts::{ReplicaLog, ReplicaLogs, wiped};
 use crate::primitives::ids::{NodeId, PartitionId, Position, Version};
@@ -17,18 +19,17 @@ pub(super) struct InLogs {
     down: u16,
     logs: ReplicaLogs,
     partitions: Vec<Partition>,
-    /// How many partitions are at risk.
-    pub at_risk: usize,
+    pub partitions_at_risk: usize,
 }
 
-clone_in_place!(InLogs: partition_by_key, majority, down, logs, partitions, at_risk);
+clone_in_place!(InLogs: partition_by_key, majority, down, logs, partitions, partitions_at_risk);
 
 /// What the monitor knows of a partition.
 #[derive(Clone, Debug, Default)]
 struct Partition {
     leader: Option<Leader>,
-    /// What this leader had before its disk was lost or replaced.
-    leader_had: ReplicaLog,
+    /// The leader's log before its disk was lost or replaced.
+    leader_log_before_wipe: ReplicaLog,
     /// The acknowledged entries that are not lost, in the order of the log.
     acked: Vec<Acked>,
     at_risk: bool,
@@ -50,45 +51,42 @@ impl InLogs {
             down: 0,
             logs: ReplicaLogs::new(structure),
             partitions: vec![Partition::default(); structure.partitions.into()],
-            at_risk: 0,
+            partitions_at_risk: 0,
         }
     }
 
-    pub fn observe(&mut self, what: &[Record], found: &mut Vec<Finding>) {
-        let Record { seq, kind, .. } = &what[0];
+    pub fn observe(&mut self, records: &[Record], findings: &mut Vec<Finding>) {
+        let Record { seq, kind, .. } = &records[0];
         let wiped = wiped(kind);
         if let Some(node) = wiped {
-            self.remember_log(node, kind);
+            self.save_leader_log(node, kind);
         }
-        what.iter().for_each(|record| self.logs.take(record));
+        for record in records {
+            self.logs.take(record);
+        }
         match *kind {
             Kind::Persisted {
                 partition,
                 position,
                 ..
-            } if self.newest(partition) == Some(position) => self.update_risk(partition),
+            } if self.newest_acked(partition) == Some(position) => self.update_risk(partition),
             Kind::Discarded {
                 partition,
                 position,
                 ..
-            } => self.discard(partition, position, *seq, found),
+            } => self.discard(partition, position, *seq, findings),
             Kind::Promoted {
                 node,
                 partition,
                 epoch,
                 last,
             } => {
-                let promoted = *seq;
-                self.promote(
-                    partition,
-                    Leader {
-                        node,
-                        epoch,
-                        promoted,
-                    },
-                    last,
-                    found,
-                );
+                let leader = Leader {
+                    node,
+                    epoch,
+                    promoted: *seq,
+                };
+                self.promote(partition, leader, last, findings);
             }
             Kind::Crashed { node, .. } | Kind::Restarted { node } | Kind::Restored { node, .. } => {
                 match kind {
@@ -98,7 +96,7 @@ impl InLogs {
                 }
                 for partition in (0..self.partitions.len() as u8).map(PartitionId) {
                     if wiped.is_some() {
-                        self.lose_all_on_no_disk(partition, *seq, found);
+                        self.report_entries_on_no_disk(partition, *seq, findings);
                     }
                     self.update_risk(partition);
                 }
@@ -107,51 +105,51 @@ impl InLogs {
         }
     }
 
-    /// A client hears "done".
-    pub fn acknowledge(&mut self, acked: Acked, found: &mut Vec<Finding>) {
+    /// Starts to watch an entry whose acknowledgement has reached its client, or reports it if it is already lost.
+    pub fn acknowledge(&mut self, acked: Acked, findings: &mut Vec<Finding>) {
         let Version::Log(position) = acked.version else {
             return;
         };
         let partition = self.partition_of(&acked);
         let promoted = self.promoted_without(&acked);
         if promoted.is_some() || self.logs.holders(partition, position) == 0 {
-            found.push(Finding {
+            findings.push(Finding {
                 promoted,
                 ..Finding::on_no_disk(acked, acked.ended)
             });
             return;
         }
-        let of = &mut self.partitions[usize::from(partition.0)];
-        // Clients hear "done" almost in the order of the log, so the place is near the end.
+        let state = &mut self.partitions[usize::from(partition.0)];
+        // Clients hear "done" almost in the order of the log, so the entry goes near the end.
         let is_before = |other: &Acked| other.position() <= Some(position);
-        let before = of.acked.iter().rposition(is_before);
+        let before = state.acked.iter().rposition(is_before);
         // A repeated request for the same write is there already. It can be lost only once.
-        if before.is_none_or(|before| of.acked[before].position() != Some(position)) {
-            let place = before.map_or(0, |before| before + 1);
-            of.acked.insert(place, acked);
+        if before.is_none_or(|before| state.acked[before].position() != Some(position)) {
+            let index = before.map_or(0, |before| before + 1);
+            state.acked.insert(index, acked);
             self.update_risk(partition);
         }
     }
 
     /// Watches an entry again that was on no disk, if one has it now. Returns whether one does.
-    pub fn take_back(&mut self, acked: Acked, found: &mut Vec<Finding>) -> bool {
-        let is_back = acked
+    pub fn resume_watching(&mut self, acked: Acked, findings: &mut Vec<Finding>) -> bool {
+        let is_on_disk = acked
             .position()
             .is_some_and(|position| self.logs.holders(self.partition_of(&acked), position) > 0);
-        if is_back {
-            self.acknowledge(acked, found);
+        if is_on_disk {
+            self.acknowledge(acked, findings);
         }
-        is_back
+        is_on_disk
     }
 
     /// The promotion of the leader, if it has a higher epoch than an entry and misses it.
     pub fn promoted_without(&self, acked: &Acked) -> Option<Seq> {
         let (partition, position) = (self.partition_of(acked), acked.position()?);
-        let of = &self.partitions[usize::from(partition.0)];
-        let leader = of.leader?;
+        let state = &self.partitions[usize::from(partition.0)];
+        let leader = state.leader?;
         let misses = leader.epoch > position.epoch
             && !self.logs.of(partition)[usize::from(leader.node.0)].has(position)
-            && !of.leader_had.has(position);
+            && !state.leader_log_before_wipe.has(position);
         misses.then_some(leader.promoted)
     }
 
@@ -171,59 +169,67 @@ impl InLogs {
         partition: PartitionId,
         leader: Leader,
         last: Position,
-        found: &mut Vec<Finding>,
+        findings: &mut Vec<Finding>,
     ) {
-        let of = &mut self.partitions[usize::from(partition.0)];
-        if of.leader.is_some_and(|other| other.epoch >= leader.epoch) {
+        let state = &mut self.partitions[usize::from(partition.0)];
+        if state
+            .leader
+            .is_some_and(|other| other.epoch >= leader.epoch)
+        {
             return;
         }
-        of.leader = Some(leader);
-        of.leader_had = ReplicaLog::default();
+        state.leader = Some(leader);
+        state.leader_log_before_wipe = ReplicaLog::default();
         let log = &self.logs.of(partition)[usize::from(leader.node.0)];
         let is_kept = |position: Position| position.index <= last.index && log.has(position);
-        let lost = of
+        let lost = state
             .acked
             .extract_if(.., |acked| !acked.position().is_some_and(is_kept));
-        found.extend(lost.map(|acked| Finding {
+        findings.extend(lost.map(|acked| Finding {
             promoted: Some(leader.promoted),
             ..Finding::on_no_disk(acked, leader.promoted)
         }));
         self.update_risk(partition);
     }
 
-    /// A replica has discarded an entry. If that was the last disk with it, the entry is lost.
+    /// Handles an entry that a replica has discarded. If that was the last disk with it, the entry is lost.
     fn discard(
         &mut self,
         partition: PartitionId,
         position: Position,
         at: Seq,
-        found: &mut Vec<Finding>,
+        findings: &mut Vec<Finding>,
     ) {
         let acked = &mut self.partitions[usize::from(partition.0)].acked;
-        if let Ok(place) = acked.binary_search_by_key(&Some(position), Acked::position) {
+        if let Ok(index) = acked.binary_search_by_key(&Some(position), Acked::position) {
             if self.logs.holders(partition, position) == 0 {
-                found.push(Finding::on_no_disk(acked.remove(place), at));
+                findings.push(Finding::on_no_disk(acked.remove(index), at));
             }
             self.update_risk(partition);
         }
     }
 
-    fn lose_all_on_no_disk(&mut self, partition: PartitionId, at: Seq, found: &mut Vec<Finding>) {
+    fn report_entries_on_no_disk(
+        &mut self,
+        partition: PartitionId,
+        at: Seq,
+        findings: &mut Vec<Finding>,
+    ) {
         let acked = &mut self.partitions[usize::from(partition.0)].acked;
         let is_kept = |position| self.logs.holders(partition, position) > 0;
         let lost = acked.extract_if(.., |acked| !acked.position().is_some_and(is_kept));
-        found.extend(lost.map(|acked| Finding::on_no_disk(acked, at)));
+        findings.extend(lost.map(|acked| Finding::on_no_disk(acked, at)));
     }
 
-    /// A disk is about to be lost or replaced. If it is a leader's, the leader was still promoted with what it had.
-    fn remember_log(&mut self, node: NodeId, by: &Kind) {
-        for (of, logs) in self.partitions.iter_mut().zip(self.logs.partitions()) {
-            if of.leader.is_some_and(|leader| leader.node == node)
-                && of.leader_had.last_index() == 0
+    /// Saves the log of a leader whose disk is about to be lost or replaced: it was still promoted with those entries.
+    fn save_leader_log(&mut self, node: NodeId, wipe: &Kind) {
+        for (state, logs) in self.partitions.iter_mut().zip(self.logs.partitions()) {
+            if state.leader.is_some_and(|leader| leader.node == node)
+                && state.leader_log_before_wipe.last_index() == 0
             {
-                of.leader_had = logs[usize::from(node.0)].clone();
-                if let Kind::Crashed { .. } = by {
-                    of.leader_had.lose_memory();
+                state.leader_log_before_wipe = logs[usize::from(node.0)].clone();
+                if let Kind::Crashed { .. } = wipe {
+                    state.leader_log_before_wipe.lose_memory();
                 }
             }
         }
@@ -231,20 +237,21 @@ impl InLogs {
 
     fn update_risk(&mut self, partition: PartitionId) {
         let logs = self.logs.of(partition);
-        let at_risk = self.newest(partition).is_some_and(|position| {
-            let lacking = (0..logs.len()).filter(|node| !logs[*node].has_on_disk(position));
-            let lacking = lacking.fold(0_u16, |bits, node| bits | 1 << node);
-            let holders = logs.len() - lacking.count_ones() as usize;
-            logs.len() > 1
-                && ((lacking & !self.down).count_ones() as usize >= self.majority || holders <= 1)
+        let at_risk = self.newest_acked(partition).is_some_and(|position| {
+            let missing_on = (0..logs.len()).filter(|node| !logs[*node].has_on_disk(position));
+            let missing_on = missing_on.fold(0_u16, |bits, node| bits | 1 << node);
+            let holders = logs.len() - missing_on.count_ones() as usize;
+            let can_elect_without =
+                (missing_on & !self.down).count_ones() as usize >= self.majority;
+            logs.len() > 1 && (can_elect_without || holders <= 1)
         });
-        let of = &mut self.partitions[usize::from(partition.0)];
-        self.at_risk = self.at_risk + usize::from(at_risk) - usize::from(of.at_risk);
-        of.at_risk = at_risk;
+        let state = &mut self.partitions[usize::from(partition.0)];
+        self.partitions_at_risk =
+            self.partitions_at_risk + usize::from(at_risk) - usize::from(state.at_risk);
+        state.at_risk = at_risk;
     }
 
-    /// The newest acknowledged entry.
-    fn newest(&self, partition: PartitionId) -> Option<Position> {
+    fn newest_acked(&self, partition: PartitionId) -> Option<Position> {
         self.partitions[usize::from(partition.0)]
             .acked
             .last()?

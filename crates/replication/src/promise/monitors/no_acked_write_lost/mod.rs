@@ -1,4 +1,4 @@
-//! Acknowledged writes survive: if a client heard "done" for a write, the write stays.
+//! Acknowledged writes survive: once a client has received the acknowledgement ("done") of a write, the write stays.
 //!
 //! Only acknowledgements that reached the client count. The disk of a crashed replica still holds its
 //! content.
@@ -48,8 +48,8 @@ use crate::promise::declaration::SearchRequest::Write;
 use crate::promise::declaration::{Declaration, Declared, GlossaryEntry, SearchNeeds, SystemClass};
 use crate::promise::monitors::no_acked_write_lost::logs::InLogs;
 use crate::promise::monitors::no_acked_write_lost::registers::InRegisters;
-use crate::promise::sessions::{Again, Sessions};
-use crate::promise::{Case, Monitor, RecordFilter, Violation};
+use crate::promise::sessions::{Retry, Sessions};
+use crate::promise::{Context, Monitor, RecordFilter, Violation};
 use crate::scenario::Scenario;
 use crate::trace::{Action, Kind, Outcome, Record, Seq};
 
@@ -70,14 +70,14 @@ pub(crate) struct NoAckedWriteLost {
     disks: Disks,
     /// `None` if the scenario [needs no messages](needs_messages).
     in_flight: Option<InFlight>,
-    /// The writes that only messages have: how each left its last disk, and those messages.
+    /// The possible losses: writes that are on no disk, each with the messages that still carry it.
     undecided: Vec<(Finding, Vec<Carrier>)>,
     /// The gaps that have ended, in order.
     gaps: Vec<Gap>,
-    checked: u32,
+    times_tested: u32,
 }
 
-clone_in_place!(NoAckedWriteLost: sessions, disks, in_flight, undecided, gaps, checked);
+clone_in_place!(NoAckedWriteLost: sessions, disks, in_flight, undecided, gaps, times_tested);
 
 /// The acknowledged writes, and what the replicas hold.
 #[derive(Debug)]
@@ -94,13 +94,13 @@ struct Acked {
     write: WriteId,
     key: KeyId,
     version: Version,
-    again: Option<Again>,
+    retry: Option<Retry>,
     invoked: Seq,
     ended: Seq,
 }
 
 impl Acked {
-    /// Its position in the log.
+    /// The write's position in the log.
     fn position(&self) -> Option<Position> {
         match self.version {
             Version::Log(position) => Some(position),
@@ -109,7 +109,7 @@ impl Acked {
     }
 }
 
-/// A time in which only messages had an acknowledged write.
+/// An interval in which an acknowledged write was on no disk, but in a message.
 #[derive(Clone, Copy, Debug)]
 struct Gap {
     write: WriteId,
@@ -133,7 +133,7 @@ pub(crate) struct Finding {
 }
 
 impl Finding {
-    /// No disk holds the write from this record on.
+    /// A finding that no disk holds the write from the record `at` on.
     fn on_no_disk(acked: Acked, at: Seq) -> Self {
         Finding {
             acked,
@@ -143,7 +143,7 @@ impl Finding {
         }
     }
 
-    /// Whether a leader or an older value has won over the write with this record, so that no message helps.
+    /// Whether no message can bring the write back, because a leader or an older value has won over it with this record.
     fn is_final(&self, kind: &Kind) -> bool {
         let version = self.acked.version;
         self.promoted.is_some()
@@ -155,7 +155,6 @@ impl Finding {
 }
 
 impl NoAckedWriteLost {
-    /// A monitor that has seen nothing yet.
     pub fn new(scenario: &Scenario) -> Self {
         let structure = &scenario.structure;
         NoAckedWriteLost {
@@ -168,20 +167,20 @@ impl NoAckedWriteLost {
             in_flight: needs_messages(scenario).then(|| InFlight::new(scenario)),
             undecided: Vec::new(),
             gaps: Vec::new(),
-            checked: 0,
+            times_tested: 0,
         }
     }
 
     /// Holds back the findings from `first_new` on whose writes are in flight, and decides those that were held back.
-    fn follow_messages(&mut self, record: &Record, found: &mut Vec<Finding>, first_new: usize) {
+    fn follow_messages(&mut self, record: &Record, findings: &mut Vec<Finding>, first_new: usize) {
         let Some(in_flight) = &mut self.in_flight else {
             return;
         };
-        in_flight.take(record, &self.disks);
-        if found.len() == first_new && self.undecided.is_empty() {
+        in_flight.observe(record, &self.disks);
+        if findings.len() == first_new && self.undecided.is_empty() {
             return;
         }
-        for finding in found.split_off(first_new) {
+        for finding in findings.split_off(first_new) {
             let write = finding.acked.write;
             // A repeated request may be acknowledged again.
             if self
@@ -200,7 +199,7 @@ impl NoAckedWriteLost {
                     .any(|gap| (gap.write, gap.carrier.sent) == (write, carrier.sent))
             });
             if carriers.is_empty() || finding.is_final(&record.kind) {
-                found.push(finding);
+                findings.push(finding);
             } else {
                 self.undecided.push((finding, carriers));
             }
@@ -209,12 +208,13 @@ impl NoAckedWriteLost {
             let acked = finding.acked;
             let (is_back, is_left_behind) = match &mut self.disks {
                 Disks::Logs(logs) => (
-                    logs.take_back(acked, found),
+                    logs.resume_watching(acked, findings),
                     logs.promoted_without(&acked).is_some(),
                 ),
-                Disks::Registers(registers) => (registers.take_back(&acked), false),
+                Disks::Registers(registers) => (registers.resume_watching(&acked), false),
             };
             let receiver = explain::node_of(record.kind);
+            // Prefers the message to the replica that this record is about.
             let carrier = *carriers
                 .iter()
                 .find(|carrier| Some(carrier.to) == receiver)
@@ -230,7 +230,7 @@ impl NoAckedWriteLost {
                 carrier,
             });
             if !is_back {
-                found.push(Finding::on_no_disk(acked, record.seq));
+                findings.push(Finding::on_no_disk(acked, record.seq));
             }
             false
         });
@@ -239,13 +239,13 @@ impl NoAckedWriteLost {
 
 impl Monitor for NoAckedWriteLost {
     type Finding = Finding;
-    const HEARS: RecordFilter = RecordFilter::CLIENTS
-        .and(RecordFilter::DISKS)
-        .and(RecordFilter::REST)
-        .and(RecordFilter::MESSAGES);
+    const FILTER: RecordFilter = RecordFilter::CLIENTS
+        .union(RecordFilter::DISKS)
+        .union(RecordFilter::REST)
+        .union(RecordFilter::MESSAGES);
 
-    fn observe(&mut self, what: &[Record], found: &mut Vec<Finding>) {
-        let (record, first_new) = (&what[0], found.len());
+    fn observe(&mut self, records: &[Record], findings: &mut Vec<Finding>) {
+        let (record, first_new) = (&records[0], findings.len());
         match record.kind {
             Kind::Sent { .. } | Kind::Delivered | Kind::Undelivered | Kind::Dropped => {}
             Kind::Invoked { op, action } => self.sessions.begin(op, action, record.seq),
@@ -260,37 +260,37 @@ impl Monitor for NoAckedWriteLost {
                     (open.action, outcome)
                 {
                     let acked = Acked {
-                        write: open.again.map_or(write, |again| again.earlier),
-                        again: open.again,
+                        write: open.retry.map_or(write, |retry| retry.original),
+                        retry: open.retry,
                         key,
                         version,
                         invoked: open.invoked,
                         ended: record.seq,
                     };
-                    self.checked += 1;
+                    self.times_tested += 1;
                     match &mut self.disks {
-                        Disks::Logs(logs) => logs.acknowledge(acked, found),
-                        Disks::Registers(registers) => registers.acknowledge(acked, found),
+                        Disks::Logs(logs) => logs.acknowledge(acked, findings),
+                        Disks::Registers(registers) => registers.acknowledge(acked, findings),
                     }
                 }
             }
             _ => match &mut self.disks {
-                Disks::Logs(logs) => logs.observe(what, found),
-                Disks::Registers(registers) => registers.observe(what, found),
+                Disks::Logs(logs) => logs.observe(records, findings),
+                Disks::Registers(registers) => registers.observe(records, findings),
             },
         }
-        self.follow_messages(record, found, first_new);
+        self.follow_messages(record, findings, first_new);
     }
 
-    fn checked(&self) -> u32 {
-        self.checked
+    fn times_tested(&self) -> u32 {
+        self.times_tested
     }
 
     fn at_risk(&self) -> bool {
         !self.undecided.is_empty()
             || match &self.disks {
-                Disks::Logs(logs) => logs.at_risk > 0,
-                Disks::Registers(registers) => !registers.at_risk.is_empty(),
+                Disks::Logs(logs) => logs.partitions_at_risk > 0,
+                Disks::Registers(registers) => !registers.keys_at_risk.is_empty(),
             }
     }
 
@@ -305,8 +305,8 @@ impl Monitor for NoAckedWriteLost {
         vec![finding.acked.write]
     }
 
-    fn explain(&self, finding: &Finding, case: &Case<'_>) -> Violation {
-        explain::violation(case, finding, &self.gaps)
+    fn explain(&self, finding: &Finding, ctx: &Context<'_>) -> Violation {
+        explain::violation(ctx, finding, &self.gaps)
     }
 }
 

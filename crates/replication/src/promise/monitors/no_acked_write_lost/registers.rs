@@ -1,4 +1,6 @@
-//! Acknowledged writes in a system without one log.
+//! Finds lost acknowledged writes in a system with many leaders or none, where each replica stores versions of each key.
+//!
+//! A version is lost when no disk has it, a hint for it, or a version that supersedes it.
 
 use crate::facts::{Frontier, Registers, Versioned, grown, wiped};
 use crate::primitives::ids::{KeyId, KeySet, NodeId, Value, Vector, Version};
@@ -11,22 +13,24 @@ use crate::trace::{Kind, Record, Seq};
 #[derive(Debug)]
 pub(super) struct InRegisters {
     nodes: u8,
-    has_copies: bool,
+    is_replicated: bool,
     pub disks: Registers,
-    /// The keys that have a first value.
-    with_first_value: KeySet,
-    /// By node: the keys whose first value it has replaced, or lost with its disk, as bits.
+    /// The keys that have a value before any write.
+    keys_with_start_value: KeySet,
+    /// By node: the keys whose start value it has replaced, or lost with its disk, as bits.
     overwritten: [u32; Vector::NODES],
-    /// By key.
+    /// By key: the acknowledged versions that no other acknowledged version supersedes.
     newest: Vec<Frontier<Watched>>,
     /// By write, if the last to arrive wins: the replicas that it has reached, as bits.
     reached: Vec<u16>,
+    /// Set during the check at a rest of the cluster, when no write is on its way any more.
     is_resting: bool,
-    /// The keys that are at risk.
-    pub at_risk: KeySet,
+    /// The keys with an acknowledged version that only one of several copies holds.
+    pub keys_at_risk: KeySet,
 }
 
-clone_in_place!(InRegisters: nodes, has_copies, disks, with_first_value, overwritten, newest, reached, is_resting, at_risk);
+clone_in_place!(InRegisters: nodes, is_replicated, disks, keys_with_start_value, overwritten, newest, reached,
+    is_resting, keys_at_risk);
 
 #[derive(Clone, Copy, Debug)]
 struct Watched {
@@ -45,24 +49,24 @@ impl InRegisters {
         let structure = &scenario.structure;
         let keys = (0..structure.keys).map(KeyId);
         InRegisters {
-            with_first_value: keys
+            keys_with_start_value: keys
                 .filter(|key| scenario.first_value(*key) != Value::Absent)
                 .collect(),
             overwritten: [0; Vector::NODES],
             nodes: structure.nodes,
-            has_copies: structure.copies > 1,
+            is_replicated: structure.copies > 1,
             disks: Registers::new(structure),
             newest: vec![Frontier::default(); structure.keys.into()],
             reached: Vec::new(),
             is_resting: false,
-            at_risk: KeySet::default(),
+            keys_at_risk: KeySet::default(),
         }
     }
 
-    pub fn observe(&mut self, what: &[Record], found: &mut Vec<Finding>) {
-        let mut went_back = false;
-        for record in what {
-            went_back |= self.disks.take(record);
+    pub fn observe(&mut self, records: &[Record], findings: &mut Vec<Finding>) {
+        let mut rolled_back = false;
+        for record in records {
+            rolled_back |= self.disks.take(record);
             match record.kind {
                 Kind::Stored {
                     node,
@@ -83,69 +87,74 @@ impl InRegisters {
                 _ => {}
             }
         }
-        let seq = what[0].seq;
-        match what[0].kind {
+        let seq = records[0].seq;
+        match records[0].kind {
             Kind::Rested { .. } if !self.reached.is_empty() => {
                 self.is_resting = true;
-                self.disks
-                    .keys()
-                    .for_each(|key| self.check(key, seq, found));
+                self.check_all(seq, findings);
                 self.is_resting = false;
             }
             // After a deletion was forgotten, any value that comes may be an older one.
-            Kind::Stored { key, .. } if went_back || self.disks.last_forgotten(key).is_some() => {
-                self.check(key, seq, found)
+            Kind::Stored { key, .. } if rolled_back || self.disks.last_forgotten(key).is_some() => {
+                self.check(key, seq, findings)
             }
             Kind::Stored { key, .. } | Kind::HintKept { key, .. } => self.update_risk(key),
             Kind::TombstoneGone { key, .. } | Kind::HintGone { key, .. } => {
-                self.check(key, seq, found)
+                self.check(key, seq, findings)
             }
-            _ if wiped(&what[0].kind).is_some() => self
-                .disks
-                .keys()
-                .for_each(|key| self.check(key, seq, found)),
+            _ if wiped(&records[0].kind).is_some() => self.check_all(seq, findings),
             _ => {}
         }
     }
 
-    /// A client hears "done".
-    pub fn acknowledge(&mut self, acked: Acked, found: &mut Vec<Finding>) {
+    /// Starts to watch a version whose acknowledgement has reached its client.
+    pub fn acknowledge(&mut self, acked: Acked, findings: &mut Vec<Finding>) {
         let is_lost = false;
         if self.newest[usize::from(acked.key.0)].insert(Watched { acked, is_lost }) {
-            self.check(acked.key, acked.ended, found);
+            self.check(acked.key, acked.ended, findings);
         }
     }
 
     /// Watches a version again that was on no disk, if one has it now. Returns whether one does, or it was replaced.
-    pub fn take_back(&mut self, acked: &Acked) -> bool {
-        let is_back = self.holders(acked).next().is_some();
+    pub fn resume_watching(&mut self, acked: &Acked) -> bool {
+        let is_on_disk = self.holders(acked).next().is_some();
         let newest = &mut self.newest[usize::from(acked.key.0)];
-        let Some(place) = newest
+        let Some(index) = newest
             .iter()
             .position(|watched| watched.acked.write == acked.write)
         else {
             return true;
         };
-        newest.get_mut(place).is_lost = !is_back;
+        newest.get_mut(index).is_lost = !is_on_disk;
         self.update_risk(acked.key);
-        is_back
+        is_on_disk
     }
 
-    /// An acknowledged version is lost when no disk has it any more.
-    fn check(&mut self, key: KeyId, at: Seq, found: &mut Vec<Finding>) {
-        for place in 0..self.newest[usize::from(key.0)].len() {
-            let Watched { acked, is_lost } = self.newest[usize::from(key.0)][place];
-            if is_lost || self.holders(&acked).next().is_some() || self.may_travel(&acked) {
+    fn check_all(&mut self, at: Seq, findings: &mut Vec<Finding>) {
+        for key in self.disks.keys() {
+            self.check(key, at, findings);
+        }
+    }
+
+    /// Reports the acknowledged versions of a key that no disk has any more.
+    fn check(&mut self, key: KeyId, at: Seq, findings: &mut Vec<Finding>) {
+        for index in 0..self.newest[usize::from(key.0)].len() {
+            let Watched { acked, is_lost } = self.newest[usize::from(key.0)][index];
+            if is_lost || self.holders(&acked).next().is_some() || self.may_still_arrive(&acked) {
                 continue;
             }
             let forgotten = self.disks.last_forgotten(key);
             let is_forgotten = forgotten.is_some_and(|last| last.covers(&acked.version));
-            let older = self.any_on_disk(key).filter(|_| is_forgotten);
-            if is_forgotten && older.is_none() && !self.has_first_value(key) {
+            let older = if is_forgotten {
+                self.any_on_disk(key)
+            } else {
+                None
+            };
+            if is_forgotten && older.is_none() && !self.has_start_value(key) {
                 continue; // The deletion still has its effect: the key has no value.
             }
-            self.newest[usize::from(key.0)].get_mut(place).is_lost = true;
-            found.push(Finding {
+            self.newest[usize::from(key.0)].get_mut(index).is_lost = true;
+            findings.push(Finding {
                 older,
                 ..Finding::on_no_disk(acked, at)
             });
@@ -154,19 +163,18 @@ impl InRegisters {
     }
 
     /// Whether the write may still arrive at a copy, and win there.
-    fn may_travel(&self, acked: &Acked) -> bool {
+    fn may_still_arrive(&self, acked: &Acked) -> bool {
         let reached = self.reached.get(acked.write.0 as usize);
         let mut copies = self.disks.copies(acked.key);
         !self.is_resting
             && reached.is_some_and(|reached| copies.any(|node| reached & node.bit() == 0))
     }
 
-    /// Whether some copy still has the key's first value.
-    fn has_first_value(&self, key: KeyId) -> bool {
+    /// Whether some copy still has the key's start value.
+    fn has_start_value(&self, key: KeyId) -> bool {
         let mut copies = self.disks.copies(key);
-        copies.any(|copy| {
-            (self.with_first_value.0 & !self.overwritten[usize::from(copy.0)]) >> key.0 & 1 == 1
-        })
+        self.keys_with_start_value.contains(key)
+            && copies.any(|copy| !KeySet(self.overwritten[usize::from(copy.0)]).contains(key))
     }
 
     /// A version that some disk holds for a key, if any does.
@@ -177,9 +185,12 @@ impl InRegisters {
 
     fn update_risk(&mut self, key: KeyId) {
         let mut newest = self.newest[usize::from(key.0)].iter();
-        let at_risk = self.has_copies
-            && newest.any(|one| !one.is_lost && self.holders(&one.acked).take(2).count() == 1);
-        self.at_risk.0 = self.at_risk.0 & !(1 << key.0) | u32::from(at_risk) << key.0;
+        let at_risk = self.is_replicated
+            && newest.any(|watched| {
+                !watched.is_lost && self.holders(&watched.acked).take(2).count() == 1
+            });
+        // Sets or clears the key's bit.
+        self.keys_at_risk.0 = self.keys_at_risk.0 & !(1 << key.0) | u32::from(at_risk) << key.0;
     }
 
     /// The nodes whose disks hold the write, a hint for it, or a version that supersedes it.

@@ -25,6 +25,7 @@
 //! Each write is dropped at most once. A write tests the promise if it met another one that it did not know of, and
 //! could have been dropped. With a single leader, or until two such writes meet, the promise stays unknown.
 
+use std::mem;
 use std::sync::Arc;
 
 use smallvec::SmallVec;
@@ -33,9 +34,10 @@ use text::msg;
 use crate::primitives::ids::{ClientId, KeyId, NodeId, OpId, Vector, Version, WriteId};
 use crate::primitives::in_place::clone_in_place;
 use crate::promise::declaration::{Declaration, Declared, GlossaryEntry};
+use crate::promise::explain::missing::origin;
 use crate::promise::read_value;
 use crate::promise::sessions::Sessions;
-use crate::promise::{Case, Monitor, RecordFilter, Violation};
+use crate::promise::{Context, Monitor, RecordFilter, Violation};
 use crate::scenario::{Conflicts, ProtocolKind, Scenario};
 use crate::trace::{Action, Kept, Kind, Outcome, Record, Seq};
 use updates::Updates;
@@ -49,54 +51,54 @@ pub(crate) mod updates;
 #[derive(Debug)]
 pub(crate) struct NoSilentOverwrite {
     /// Whether there can be conflicts: not with a single leader.
-    has_contests: bool,
+    can_conflict: bool,
     /// Whether a write ends when it is acknowledged. If not, the replicas report every conflict.
-    over_when_told: bool,
+    write_ends_at_ack: bool,
     keys: usize,
     sessions: Sessions,
     updates: Arc<Updates>,
-    /// By client and key: the dots that the client knows.
-    known: Vec<Vector>,
+    /// By client and key, with version vectors: the dots (ids of writes) that the client knows.
+    known_dots: Vec<Vector>,
     /// By write, from #1.
-    writes: Vec<Option<Written>>,
+    writes: Vec<Option<WriteState>>,
     /// By write, from #1, if versions have one order: the sessions that know of it, and since which record.
-    seen: Vec<SmallVec<(ClientId, Seq), 2>>,
+    seen_by: Vec<SmallVec<(ClientId, Seq), 2>>,
     /// By node and key: the write on the disk, or all siblings.
     disks: Vec<SmallVec<(WriteId, Seq), 1>>,
     /// By key: the dots that the writers of acknowledged writes had seen.
-    replaced: Vec<Vector>,
+    replaced_dots: Vec<Vector>,
     /// Meetings of writes that are not both acknowledged yet.
     waiting: Vec<Meeting>,
-    checked: u32,
+    times_tested: u32,
 }
 
-clone_in_place!(NoSilentOverwrite: has_contests, over_when_told, keys, sessions, updates, known,
-    writes, seen, disks, replaced, waiting, checked);
+clone_in_place!(NoSilentOverwrite: can_conflict, write_ends_at_ack, keys, sessions, updates, known_dots,
+    writes, seen_by, disks, replaced_dots, waiting, times_tested);
 
-/// A write.
 #[derive(Clone, Copy, Debug)]
-struct Written {
+struct WriteState {
     client: ClientId,
     key: KeyId,
     invoked: Seq,
     /// The dots that its session knew when it made the write.
-    knew: Vector,
+    writer_dots: Vector,
     version: Option<Version>,
-    /// When its client heard "done".
-    told: Option<Seq>,
-    /// Whether its client has given up. Then nobody will hear "done".
+    /// The record in which the acknowledgement reached the client.
+    acked: Option<Seq>,
+    /// Whether the write has ended without an acknowledgement.
     given_up: bool,
+    /// Whether the write is an `add`, `insert` or `remove`.
     is_update: bool,
-    is_checked: bool,
+    is_tested: bool,
     is_dropped: bool,
 }
 
-/// Two writes have met.
+/// Two writes to a key that have met at a replica.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct Meeting {
-    /// The write that is dropped. If both are kept, the one that came.
-    one: WriteId,
-    other: WriteId,
+    /// The write that is dropped. If both are kept, the one that arrived later.
+    loser: WriteId,
+    winner: WriteId,
     how: Collision,
 }
 
@@ -107,131 +109,145 @@ enum Collision {
     Kept,
     /// A replica reported a conflict and dropped one.
     Conflict(Seq),
-    /// One write was there when the other arrived.
-    Stored { there: Seq, came: Seq },
+    /// One write was on a disk when the other arrived. These are their `Stored` records.
+    Stored { existing: Seq, incoming: Seq },
 }
 
 /// A write that was dropped.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Finding {
-    dropped: WriteId,
-    by: WriteId,
+    dropped: AckedWrite,
+    kept: AckedWrite,
     how: Collision,
-    /// Whether it began after the other write had been acknowledged.
+    /// Whether the dropped write began after the kept one had been acknowledged.
     reversed: bool,
-    /// Whether its writer had seen the other write.
+    /// Whether the writer of the dropped write had seen the kept one.
     had_seen: bool,
     at: Seq,
-    /// For each write, first the dropped one: invocation, acknowledgement to the client, and version.
-    both: [(Seq, Seq, Version); 2],
     key: KeyId,
 }
 
+/// A write whose acknowledgement has reached its client.
+#[derive(Clone, Copy, Debug)]
+struct AckedWrite {
+    write: WriteId,
+    version: Version,
+    invoked: Seq,
+    acked: Seq,
+}
+
 impl NoSilentOverwrite {
-    /// A monitor that has seen nothing yet.
     pub fn new(scenario: &Scenario) -> Self {
         let structure = &scenario.structure;
         let (clients, keys) = (scenario.clients.len(), usize::from(structure.keys));
+        // One more for the proxy.
         let nodes = usize::from(structure.nodes) + 1;
-        let has_contests = structure.kind != ProtocolKind::SingleLeader;
-        let rooms = |rooms: usize| if has_contests { rooms } else { 0 };
+        let can_conflict = structure.kind != ProtocolKind::SingleLeader;
+        // An idle monitor needs no tables.
+        let table_len = |len: usize| if can_conflict { len } else { 0 };
         NoSilentOverwrite {
-            has_contests,
-            over_when_told: structure.kind == ProtocolKind::Leaderless
+            can_conflict,
+            write_ends_at_ack: structure.kind == ProtocolKind::Leaderless
                 || structure.conflicts == Conflicts::Siblings,
             keys,
             sessions: Sessions::new(clients),
-            updates: Arc::new(Updates::of(scenario)),
-            known: vec![Vector::default(); rooms(clients * keys)],
+            updates: Arc::new(Updates::new(scenario)),
+            known_dots: vec![Vector::default(); table_len(clients * keys)],
             writes: Vec::new(),
-            seen: Vec::new(),
-            disks: vec![SmallVec::new(); rooms(nodes * keys)],
-            replaced: vec![Vector::default(); rooms(keys)],
+            seen_by: Vec::new(),
+            disks: vec![SmallVec::new(); table_len(nodes * keys)],
+            replaced_dots: vec![Vector::default(); table_len(keys)],
             waiting: Vec::new(),
-            checked: 0,
+            times_tested: 0,
         }
     }
 
-    fn written(&self, write: WriteId) -> Option<&Written> {
+    fn state(&self, write: WriteId) -> Option<&WriteState> {
         self.writes.get(write.0 as usize - 1)?.as_ref()
     }
 
-    fn written_mut(&mut self, write: WriteId) -> Option<&mut Written> {
+    fn state_mut(&mut self, write: WriteId) -> Option<&mut WriteState> {
         self.writes.get_mut(write.0 as usize - 1)?.as_mut()
     }
 
-    fn invoke(&mut self, write: WriteId, op: OpId, key: KeyId, invoked: Seq) {
+    fn on_invoked(&mut self, write: WriteId, op: OpId, key: KeyId, invoked: Seq) {
         let client = op.client;
-        let knew = self.known[usize::from(client.0) * self.keys + usize::from(key.0)];
+        let writer_dots = self.known_dots[usize::from(client.0) * self.keys + usize::from(key.0)];
         let number = write.0 as usize;
         if self.writes.len() < number {
             self.writes.resize(number, None);
-            self.seen.resize(number, SmallVec::new());
+            self.seen_by.resize(number, SmallVec::new());
         }
-        self.writes[number - 1] = Some(Written {
+        self.writes[number - 1] = Some(WriteState {
             client,
             key,
             invoked,
-            knew,
+            writer_dots,
             version: None,
-            told: None,
+            acked: None,
             given_up: false,
             is_update: self.updates.contains(op),
-            is_checked: false,
+            is_tested: false,
             is_dropped: false,
         });
     }
 
-    /// A session sees a write, or hears "done" for it.
+    /// Notes that a session sees a write, or gets its acknowledgement.
     fn learn(&mut self, client: ClientId, key: KeyId, write: WriteId, version: Version, at: Seq) {
         if let Version::Dotted { dot, seen } = version {
-            let known = &mut self.known[usize::from(client.0) * self.keys + usize::from(key.0)];
+            let known =
+                &mut self.known_dots[usize::from(client.0) * self.keys + usize::from(key.0)];
             known.join(&seen);
             known.cover(dot);
             return;
         }
-        if let Some(written) = self.written_mut(write) {
-            written.version = Some(version);
+        if let Some(state) = self.state_mut(write) {
+            state.version = Some(version);
         }
-        if let Some(seen) = self.seen.get_mut(write.0 as usize - 1)
+        if let Some(seen) = self.seen_by.get_mut(write.0 as usize - 1)
             && !seen.iter().any(|(session, _)| *session == client)
         {
             seen.push((client, at));
         }
     }
 
-    /// A client hears "done", or gives up.
-    fn end(&mut self, write: WriteId, done: Option<Version>, at: Seq, found: &mut Vec<Finding>) {
-        let Some(written) = self.written_mut(write) else {
+    /// Ends a write, and checks or discards the meetings that waited for it. `acked_version` is `None` if it failed.
+    fn on_ended(
+        &mut self,
+        write: WriteId,
+        acked_version: Option<Version>,
+        at: Seq,
+        findings: &mut Vec<Finding>,
+    ) {
+        let Some(state) = self.state_mut(write) else {
             return;
         };
-        match done {
+        match acked_version {
             Some(version) => {
-                written.version = Some(version);
-                written.told = Some(at);
-                let (key, knew) = (written.key, written.knew);
-                self.replaced[usize::from(key.0)].join(&knew);
+                state.version = Some(version);
+                state.acked = Some(at);
+                let (key, writer_dots) = (state.key, state.writer_dots);
+                self.replaced_dots[usize::from(key.0)].join(&writer_dots);
             }
-            None => written.given_up = true,
+            None => state.given_up = true,
         }
-        let concerns = |meeting: &Meeting| meeting.one == write || meeting.other == write;
+        let involves_write = |meeting: &Meeting| meeting.loser == write || meeting.winner == write;
         let mut tested = false;
-        let mut place = 0;
-        while let Some(meeting) = self.waiting.get(place).copied() {
-            if !concerns(&meeting) || done.is_some() && !self.are_told(meeting) {
-                place += 1;
+        let mut index = 0;
+        while let Some(meeting) = self.waiting.get(index).copied() {
+            if !involves_write(&meeting) || acked_version.is_some() && !self.are_acked(meeting) {
+                index += 1;
                 continue;
             }
-            self.waiting.remove(place);
-            tested |= done.is_some() && self.judge(meeting, at, found);
+            self.waiting.remove(index);
+            tested |= acked_version.is_some() && self.check_meeting(meeting, at, findings);
         }
-        self.checked += u32::from(tested);
+        self.times_tested += u32::from(tested);
     }
 
-    /// A version reaches a disk, or finds a newer one there. It meets the versions that it replaces, or the
-    /// one that is newer.
-    fn store(&mut self, node: NodeId, key: KeyId, record: &Record) -> SmallVec<Meeting, 1> {
-        let mut met = SmallVec::new();
+    /// Applies a version that reaches a disk. Returns its meetings: with the versions that it replaces, or with a newer one.
+    fn on_stored(&mut self, node: NodeId, key: KeyId, record: &Record) -> SmallVec<Meeting, 1> {
+        let mut meetings = SmallVec::new();
         let Kind::Stored {
             version,
             write,
@@ -239,181 +255,182 @@ impl NoSilentOverwrite {
             ..
         } = record.kind
         else {
-            return met;
+            return meetings;
         };
-        if let Some(written) = self.written_mut(write) {
-            written.version = Some(version);
+        if let Some(state) = self.state_mut(write) {
+            state.version = Some(version);
         }
-        let at = usize::from(node.0) * self.keys + usize::from(key.0);
-        let mut disk = std::mem::take(&mut self.disks[at]);
-        let came = record.seq;
-        disk.retain(|&(other, there)| {
-            let Some(held) = self.written(other).and_then(|written| written.version) else {
+        let slot = usize::from(node.0) * self.keys + usize::from(key.0);
+        let mut disk = mem::take(&mut self.disks[slot]);
+        let incoming = record.seq;
+        disk.retain(|&(other, existing)| {
+            let Some(held) = self.state(other).and_then(|state| state.version) else {
                 return false;
             };
-            let how = Collision::Stored { there, came };
+            let how = Collision::Stored { existing, incoming };
             if newest && version.supersedes(&held) {
-                let (one, other) = (other, write);
-                met.push(Meeting { one, other, how });
+                let (loser, winner) = (other, write);
+                meetings.push(Meeting { loser, winner, how });
                 return false;
             }
             if !newest && held.supersedes(&version) {
-                let one = write;
-                met.push(Meeting { one, other, how });
+                let (loser, winner) = (write, other);
+                meetings.push(Meeting { loser, winner, how });
             }
             // If the new version replaces a newer one anyway, it comes from an older copy.
             !newest || !held.covers(&version)
         });
         if newest {
-            disk.push((write, came));
+            disk.push((write, incoming));
         }
-        self.disks[at] = disk;
-        met
+        self.disks[slot] = disk;
+        meetings
     }
 
-    /// Two writes have met now.
-    fn meet(&mut self, meeting: Meeting, at: Seq, found: &mut Vec<Finding>) -> bool {
+    /// Checks a new meeting, or queues it until both writes are acknowledged. Returns whether it tested the promise.
+    fn meet(&mut self, meeting: Meeting, at: Seq, findings: &mut Vec<Finding>) -> bool {
         let given_up = |write| {
-            let written = self.written(write);
-            written.is_none_or(|written| written.given_up)
+            let state = self.state(write);
+            state.is_none_or(|state| state.given_up)
         };
-        if given_up(meeting.one) || given_up(meeting.other) {
+        if given_up(meeting.loser) || given_up(meeting.winner) {
             return false;
         }
-        if self.are_told(meeting) {
-            return self.judge(meeting, at, found);
+        if self.are_acked(meeting) {
+            return self.check_meeting(meeting, at, findings);
         }
         // One meeting of each kind is enough.
-        let same = |other: &Meeting| {
-            let kinds = (
-                std::mem::discriminant(&other.how),
-                std::mem::discriminant(&meeting.how),
-            );
-            (other.one, other.other) == (meeting.one, meeting.other) && kinds.0 == kinds.1
+        let is_duplicate = |other: &Meeting| {
+            (other.loser, other.winner) == (meeting.loser, meeting.winner)
+                && mem::discriminant(&other.how) == mem::discriminant(&meeting.how)
         };
-        if !self.waiting.iter().any(same) {
+        if !self.waiting.iter().any(is_duplicate) {
             self.waiting.push(meeting);
         }
         false
     }
 
-    fn are_told(&self, meeting: Meeting) -> bool {
-        [meeting.one, meeting.other].into_iter().all(|write| {
-            let written = self.written(write);
-            written.is_some_and(|written| written.told.is_some())
+    fn are_acked(&self, meeting: Meeting) -> bool {
+        [meeting.loser, meeting.winner].into_iter().all(|write| {
+            let state = self.state(write);
+            state.is_some_and(|state| state.acked.is_some())
         })
     }
 
-    /// Judges two writes that have met, if both are acknowledged. Returns whether this is the first such test
-    /// of the write.
-    fn judge(&mut self, meeting: Meeting, at: Seq, found: &mut Vec<Finding>) -> bool {
-        let Meeting { one, other, how } = meeting;
+    /// Checks a meeting of two acknowledged writes. Returns whether this is the first test of the losing write.
+    fn check_meeting(&mut self, meeting: Meeting, at: Seq, findings: &mut Vec<Finding>) -> bool {
+        let Meeting { loser, winner, how } = meeting;
         if how == Collision::Kept {
             // Each of the two may be the later one at some replica, so the higher number stands for both.
-            return self.check(one.max(other));
+            return self.mark_tested(loser.max(winner));
         }
-        let facts = |write| {
-            let written = self.written(write)?;
-            Some((*written, written.told?, written.version?))
+        let look_up = |write| {
+            let state = self.state(write)?;
+            let acked = AckedWrite {
+                write,
+                version: state.version?,
+                invoked: state.invoked,
+                acked: state.acked?,
+            };
+            Some((acked, *state))
         };
-        let (Some((dropped, dropped_told, lower)), Some((by, by_told, higher))) =
-            (facts(one), facts(other))
+        let (Some((dropped, dropped_state)), Some((kept, kept_state))) =
+            (look_up(loser), look_up(winner))
         else {
             return false;
         };
-        let reversed = !is_dotted(lower) && dropped.invoked > by_told;
+        let reversed = !is_dotted(dropped.version) && dropped.invoked > kept.acked;
         let overlapped = match how {
             Collision::Conflict(_) => true,
             _ => {
                 // A coordinator that keeps siblings does not order them.
-                let apart = is_dotted(lower) || taken_by(lower) != taken_by(higher);
-                let at_once = dropped.invoked < by_told && by.invoked < dropped_told;
-                self.over_when_told && (apart || by.is_update) && at_once
+                let is_unordered =
+                    is_dotted(dropped.version) || origin(dropped.version) != origin(kept.version);
+                let is_concurrent = dropped.invoked < kept.acked && kept.invoked < dropped.acked;
+                self.write_ends_at_ack && (is_unordered || kept_state.is_update) && is_concurrent
             }
         };
-        if dropped.is_dropped
+        if dropped_state.is_dropped
             || !reversed && !overlapped
-            || self.had_seen(&by, one, &dropped)
-            || self.was_replaced(one, &dropped)
+            || self.had_seen(&kept_state, loser, &dropped_state)
+            || self.was_replaced(loser, &dropped_state)
         {
             return false;
         }
-        found.push(Finding {
-            dropped: one,
-            by: other,
+        findings.push(Finding {
+            dropped,
+            kept,
             how,
             reversed,
-            had_seen: self.had_seen(&dropped, other, &by),
+            had_seen: self.had_seen(&dropped_state, winner, &kept_state),
             at,
-            both: [
-                (dropped.invoked, dropped_told, lower),
-                (by.invoked, by_told, higher),
-            ],
-            key: dropped.key,
+            key: dropped_state.key,
         });
-        if let Some(written) = self.written_mut(one) {
-            written.is_dropped = true;
+        if let Some(state) = self.state_mut(loser) {
+            state.is_dropped = true;
         }
-        self.check(one)
+        self.mark_tested(loser)
     }
 
-    /// Whether the writer of one write had seen the other, or a later write that supersedes it.
-    fn had_seen(&self, one: &Written, write: WriteId, other: &Written) -> bool {
+    /// Whether the client of `writer` had seen `write`, whose state is `other`, or a later write that supersedes it.
+    fn had_seen(&self, writer: &WriteState, write: WriteId, other: &WriteState) -> bool {
         let Some(version) = other.version else {
             return false;
         };
         if let Version::Dotted { dot, .. } = version {
             // "Done" may have returned a sibling that had replaced it.
-            let replaced_it = |known: &Written| {
-                matches!(known.version, Some(Version::Dotted { dot: its, seen })
-                    if known.key == one.key && one.knew.covers(its) && seen.covers(dot))
+            let is_known_replacement = |known: &WriteState| {
+                matches!(known.version, Some(Version::Dotted { dot: own_dot, seen })
+                    if known.key == writer.key && writer.writer_dots.covers(own_dot) && seen.covers(dot))
             };
-            return one.knew.covers(dot) || self.writes.iter().flatten().any(replaced_it);
+            return writer.writer_dots.covers(dot)
+                || self.writes.iter().flatten().any(is_known_replacement);
         }
         // A higher number means that the write began later.
         let later = self.writes.iter().enumerate().skip(write.0 as usize - 1);
         let mut later =
-            later.take_while(|(_, later)| later.is_none_or(|later| later.invoked < one.invoked));
-        later.any(|(place, later)| {
+            later.take_while(|(_, later)| later.is_none_or(|later| later.invoked < writer.invoked));
+        later.any(|(index, later)| {
             let supersedes = later.is_some_and(|later| {
-                let its = later.version.filter(|_| later.key == other.key);
-                its.is_some_and(|its| its.covers(&version))
+                later.key == other.key && later.version.is_some_and(|newer| newer.covers(&version))
             });
-            supersedes && self.knew_of(place, one)
+            supersedes && self.knew_of(index, writer)
         })
     }
 
-    /// Whether a writer knew of the write at this index.
-    fn knew_of(&self, place: usize, one: &Written) -> bool {
-        let mut seen = self.seen[place].iter();
-        seen.any(|(session, at)| *session == one.client && *at < one.invoked)
+    /// Whether the client of `writer` knew of the write at this index when it began its own.
+    fn knew_of(&self, index: usize, writer: &WriteState) -> bool {
+        let mut seen = self.seen_by[index].iter();
+        seen.any(|(session, at)| *session == writer.client && *at < writer.invoked)
     }
 
     /// Whether an acknowledged write has replaced this one, and its writer had seen it.
-    fn was_replaced(&self, write: WriteId, written: &Written) -> bool {
-        let Some(version) = written.version else {
+    fn was_replaced(&self, write: WriteId, state: &WriteState) -> bool {
+        let Some(version) = state.version else {
             return false;
         };
         if let Version::Dotted { dot, .. } = version {
-            return self.replaced[usize::from(written.key.0)].covers(dot);
+            return self.replaced_dots[usize::from(state.key.0)].covers(dot);
         }
-        let place = write.0 as usize - 1;
-        let mut later = self.writes[place..].iter().flatten();
-        !self.seen[place].is_empty()
+        let index = write.0 as usize - 1;
+        let mut later = self.writes[index..].iter().flatten();
+        !self.seen_by[index].is_empty()
             && later.any(|later| {
-                let its = later.version.filter(|_| later.told.is_some());
-                its.is_some_and(|its| its.supersedes(&version))
-                    && later.key == written.key
-                    && self.knew_of(place, later)
+                later.acked.is_some()
+                    && later
+                        .version
+                        .is_some_and(|newer| newer.supersedes(&version))
+                    && later.key == state.key
+                    && self.knew_of(index, later)
             })
     }
 
     /// Marks a write as tested. Returns whether this was its first test.
-    fn check(&mut self, write: WriteId) -> bool {
-        let Some(written) = self.written_mut(write) else {
+    fn mark_tested(&mut self, write: WriteId) -> bool {
+        let Some(state) = self.state_mut(write) else {
             return false;
         };
-        !std::mem::replace(&mut written.is_checked, true)
+        !mem::replace(&mut state.is_tested, true)
     }
 }
 
@@ -421,37 +438,27 @@ fn is_dotted(version: Version) -> bool {
     matches!(version, Version::Dotted { .. })
 }
 
-/// The leader or coordinator that took a write.
-fn taken_by(version: Version) -> Option<NodeId> {
-    match version {
-        Version::Log(_) => None,
-        Version::Stamp { coordinator, .. } => Some(coordinator),
-        Version::Revision { node, .. } => Some(node),
-        Version::Dotted { dot, .. } => Some(dot.node),
-    }
-}
-
 impl Monitor for NoSilentOverwrite {
     type Finding = Finding;
-    const HEARS: RecordFilter = RecordFilter::CLIENTS
-        .and(RecordFilter::DISKS)
-        .and(RecordFilter::CONFLICTS);
+    const FILTER: RecordFilter = RecordFilter::CLIENTS
+        .union(RecordFilter::DISKS)
+        .union(RecordFilter::CONFLICTS);
 
-    fn observe(&mut self, what: &[Record], found: &mut Vec<Finding>) {
+    fn observe(&mut self, records: &[Record], findings: &mut Vec<Finding>) {
         if self.is_idle() {
             return;
         }
-        let record = &what[0];
+        let record = &records[0];
         let at = record.seq;
         match record.kind {
             Kind::Invoked { op, action } => {
                 self.sessions.begin(op, action, at);
                 if let Action::Write { write, key, .. } = action {
-                    self.invoke(write, op, key, at);
+                    self.on_invoked(write, op, key, at);
                 }
             }
             Kind::Saw { op, key, .. } if self.sessions.open(op).is_some() => {
-                for held in read_value::held(what) {
+                for held in read_value::held(records) {
                     if let (Some(write), Some(version)) = (held.write, held.version) {
                         self.learn(op.client, key, write, version, at);
                     }
@@ -464,37 +471,40 @@ impl Monitor for NoSilentOverwrite {
                 let Action::Write { write, key, .. } = open.action else {
                     return;
                 };
-                let done = match outcome {
+                let acked_version = match outcome {
                     Outcome::Written { version } => Some(version),
                     _ => None,
                 };
-                self.end(write, done, at, found);
-                if let Some(version) = done {
+                self.on_ended(write, acked_version, at, findings);
+                if let Some(version) = acked_version {
                     self.learn(op.client, key, write, version, at);
                 }
             }
             Kind::Stored { node, key, .. } => {
                 let mut tested = false;
-                for meeting in self.store(node, key, record) {
-                    tested |= self.meet(meeting, at, found);
+                for meeting in self.on_stored(node, key, record) {
+                    tested |= self.meet(meeting, at, findings);
                 }
-                self.checked += u32::from(tested);
+                self.times_tested += u32::from(tested);
             }
             Kind::Conflict {
-                there, came, kept, ..
+                there: existing,
+                came: incoming,
+                kept,
+                ..
             } => {
-                let (one, other, how) = match kept {
+                let (loser, winner, how) = match kept {
                     // Its writer hears that the write was refused.
                     Kept::Refused => {
-                        self.checked += u32::from(self.check(came));
+                        self.times_tested += u32::from(self.mark_tested(incoming));
                         return;
                     }
-                    Kept::There => (came, there, Collision::Conflict(at)),
-                    Kept::Came => (there, came, Collision::Conflict(at)),
-                    Kept::Both | Kept::Merged => (came, there, Collision::Kept),
+                    Kept::There => (incoming, existing, Collision::Conflict(at)),
+                    Kept::Came => (existing, incoming, Collision::Conflict(at)),
+                    Kept::Both | Kept::Merged => (incoming, existing, Collision::Kept),
                 };
-                let tested = self.meet(Meeting { one, other, how }, at, found);
-                self.checked += u32::from(tested);
+                let tested = self.meet(Meeting { loser, winner, how }, at, findings);
+                self.times_tested += u32::from(tested);
             }
             Kind::Crashed {
                 node,
@@ -505,9 +515,9 @@ impl Monitor for NoSilentOverwrite {
                 let disks = self.disks[first..first + self.keys].iter_mut();
                 disks.for_each(SmallVec::clear);
                 // Writes on a copy have met before, so they do not meet again.
-                for record in &what[1..] {
+                for record in &records[1..] {
                     if let Kind::Stored { node, key, .. } = record.kind {
-                        self.store(node, key, record);
+                        self.on_stored(node, key, record);
                     }
                 }
             }
@@ -516,19 +526,19 @@ impl Monitor for NoSilentOverwrite {
     }
 
     fn is_idle(&self) -> bool {
-        !self.has_contests
+        !self.can_conflict
     }
 
-    fn checked(&self) -> u32 {
-        self.checked
+    fn times_tested(&self) -> u32 {
+        self.times_tested
     }
 
     fn writes(finding: &Finding) -> Vec<WriteId> {
-        vec![finding.dropped]
+        vec![finding.dropped.write]
     }
 
-    fn explain(&self, finding: &Finding, case: &Case<'_>) -> Violation {
-        explain::explain(finding, case)
+    fn explain(&self, finding: &Finding, ctx: &Context<'_>) -> Violation {
+        explain::explain(finding, ctx)
     }
 }
 

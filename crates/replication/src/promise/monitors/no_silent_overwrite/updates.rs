@@ -5,23 +5,33 @@
 use crate::primitives::ids::{Change, OpId};
 use crate::scenario::{Act, ClientOperation, Does, Intervention, RandomChanges, Scenario};
 
-/// Whether an operation of a scenario is an update.
+/// The updates among the operations of a scenario, by client.
 #[derive(Debug)]
 pub(super) struct Updates(Vec<ClientUpdates>);
 
 #[derive(Debug)]
 struct ClientUpdates {
+    /// For each step in the client's list: whether it is an update.
     steps: Vec<bool>,
+    /// For each of its operations in the script: whether it is an update.
     scripted: Vec<bool>,
+    /// Whether it is a random client that makes updates.
     random: bool,
 }
 
 impl Updates {
-    pub fn of(scenario: &Scenario) -> Self {
-        let mut clients = Vec::from_iter(scenario.client_ids().map(|client| ClientUpdates {
-            steps: scenario.steps_of(client).iter().map(|step| is_update(&step.act)).collect(),
-            scripted: Vec::new(),
-            random: matches!(scenario.clients[usize::from(client.0)].does, Does::Random { changes, .. } if changes != RandomChanges::Write),
+    pub fn new(scenario: &Scenario) -> Self {
+        let mut clients = Vec::from_iter(scenario.client_ids().map(|client| {
+            let steps = scenario.steps_of(client).iter();
+            let random = match scenario.clients[usize::from(client.0)].does {
+                Does::Random { changes, .. } => changes != RandomChanges::Write,
+                Does::Steps(_) => false,
+            };
+            ClientUpdates {
+                steps: steps.map(|step| is_update(&step.act)).collect(),
+                scripted: Vec::new(),
+                random,
+            }
         }));
         for entry in &scenario.script {
             if let Intervention::Do { client, act } = &entry.does {

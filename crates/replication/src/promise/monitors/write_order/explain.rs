@@ -1,39 +1,50 @@
-//! Explains, in records and in words, why a write is missing an earlier one, or why the store's order puts it
-//! before that one.
+//! Explains, with evidence, why a replica has a write without its dependency, or why the version order puts the write first.
+//!
+//! In the sentences, the dependency is the *earlier* write, and the write that depends on it is the *later* one.
 
 use text::language::sentences;
 use text::tr;
 
 use crate::primitives::ids::{KeyId, NodeId, Position, Version, WriteId};
-use crate::promise::Case;
-use crate::promise::explain::answer::Lacking;
-use crate::promise::explain::cause::{Missing, Since};
-use crate::promise::explain::evidence::Look;
+use crate::promise::Context;
+use crate::promise::explain::cause::RelativeTo;
+use crate::promise::explain::lookups::Lookup;
+use crate::promise::explain::missing::MissingWrite;
+use crate::promise::explain::stale_read::StaleReplicas;
 use crate::promise::explain::words;
-use crate::promise::monitors::write_order::{Earlier, Finding, WriteOrder, Wrong, write_index};
+use crate::promise::monitors::write_order::{
+    Anomaly, Dependency, Finding, WriteOrder, write_index,
+};
 use crate::trace::{Kind, Record, Seq};
 
 impl WriteOrder {
     /// What is wrong with the two writes, in one or more sentences. Adds the records that prove it.
     pub fn describe_finding(
         &self,
-        case: &Case<'_>,
+        ctx: &Context<'_>,
         finding: &Finding,
-        earlier: Earlier,
+        earlier: Dependency,
         evidence: &mut Vec<Seq>,
     ) -> String {
-        let Finding { later, at, wrong } = *finding;
+        let Finding {
+            write: later,
+            at,
+            anomaly,
+        } = *finding;
         evidence.push(at);
-        let node = match wrong {
-            Wrong::Without { node, .. } => node,
-            Wrong::Misplaced { .. } => return misplaced(case, finding, earlier, evidence),
+        let node = match anomaly {
+            Anomaly::MissingDependency { node, .. } => node,
+            Anomaly::Misordered { .. } => {
+                return describe_misordering(ctx, finding, earlier, evidence);
+            }
         };
-        let Some(record) = case.record(at) else {
+        let Some(record) = ctx.record(at) else {
             return String::new();
         };
-        let (replica, when) = (case.names().node(node), words::moment(record.at));
-        let (later_write, earlier_write) = (words::chip(later), words::chip(earlier.write));
-        let missing = Missing {
+        let (replica, when) = (ctx.names().node(node), words::time(record.at));
+        let (later_write, earlier_write) =
+            (words::write_label(later), words::write_label(earlier.write));
+        let missing = MissingWrite {
             write: earlier.write,
             key: earlier.key,
             version: earlier.version,
@@ -41,20 +52,19 @@ impl WriteOrder {
         match record.kind {
             Kind::Discarded {
                 position,
-                write: Some(gone),
+                write: Some(discarded),
                 ..
             } => {
-                self.show_loss(case, (later, node, at), missing, position, evidence);
-                let gone_write = words::chip(gone);
-                if gone == earlier.write {
-                    let lacking = Lacking::at(case, Look { node, served: at }, missing);
-                    let cause = lacking.left_behind().and(lacking.describe_causes(
-                        case,
-                        missing,
-                        Since::JustTold,
-                    ));
+                self.add_loss_evidence(ctx, (later, node, at), missing, position, evidence);
+                let gone_write = words::write_label(discarded);
+                if discarded == earlier.write {
+                    let stale_replicas =
+                        StaleReplicas::single(ctx, Lookup { node, seq: at }, missing);
+                    let cause = stale_replicas
+                        .promotion_without_write()
+                        .and(stale_replicas.describe_causes(ctx, missing, RelativeTo::LastEvent));
                     if cause.is_some() {
-                        evidence.extend(lacking.evidence());
+                        evidence.extend(stale_replicas.evidence());
                     }
                     tr!(
                         "{replica} had both on its disk, and at {when} it discarded {earlier_write} and kept {later_write}{cause}.",
@@ -68,73 +78,81 @@ impl WriteOrder {
                 }
             }
             Kind::Stored { write, .. } if write != later => {
-                let held = self.on_disk(case, node, later, Seq(0), at);
-                evidence.extend(held);
-                evidence.extend(stored(case, node, earlier.key, held.unwrap_or(at)));
-                let other_write = words::chip(write);
+                let later_stored = self.last_write_to_disk(ctx, node, later, Seq(0), at);
+                evidence.extend(later_stored);
+                evidence.extend(last_stored_by_time(
+                    ctx,
+                    node,
+                    earlier.key,
+                    later_stored.unwrap_or(at),
+                ));
+                let other_write = words::write_label(write);
                 tr!(
                     "{replica} had both on its disk, or what supersedes them, and at {when} it let {other_write} take the \
                      place of {earlier_write}."
                 )
             }
             _ if self.holds(node, earlier.write) => {
-                evidence.extend(self.on_disk(case, node, earlier.write, Seq(0), at));
-                evidence.extend(self.invocation(earlier.write).map(|begun| begun.invoked));
+                evidence.extend(self.last_write_to_disk(ctx, node, earlier.write, Seq(0), at));
+                evidence.extend(
+                    self.invocation(earlier.write)
+                        .map(|invocation| invocation.invoked),
+                );
                 tr!(
                     "{replica} had {later_write} on its disk at {when}, without all that was merged into {earlier_write}."
                 )
             }
             _ => tr!(
                 "{replica} had {later_write} on its disk at {when}, without {earlier_write}{cause}.",
-                cause = why(case, Look { node, served: at }, missing, evidence)
+                cause = describe_cause(ctx, Lookup { node, seq: at }, missing, evidence)
             ),
         }
     }
 
     /// Adds the records which prove that the replica had an entry covering the missing write all the time,
     /// until it discarded the last such entry.
-    fn show_loss(
+    fn add_loss_evidence(
         &self,
-        case: &Case<'_>,
+        ctx: &Context<'_>,
         (later, node, at): (WriteId, NodeId, Seq),
-        missing: Missing,
+        missing: MissingWrite,
         discarded: Position,
         evidence: &mut Vec<Seq>,
     ) {
-        let Some(held) = self.on_disk(case, node, later, Seq(0), at) else {
+        let Some(later_stored) = self.last_write_to_disk(ctx, node, later, Seq(0), at) else {
             return;
         };
-        evidence.push(held);
+        evidence.push(later_stored);
         // The entries that cover the missing write, from the last one back to one that was there when the
         // later write came.
         let covers = |position: Position, write: WriteId| {
-            let of_key = self
+            let is_same_key = self
                 .invocation(write)
-                .is_some_and(|begun| begun.key == missing.key);
-            of_key && Version::Log(position).covers(&missing.version)
+                .is_some_and(|invocation| invocation.key == missing.key);
+            is_same_key && Version::Log(position).covers(&missing.version)
         };
-        let mut gone = vec![(discarded, at)];
-        let mut stays: Vec<Stay> = Vec::new();
-        let partition = case.scenario.partition_of(missing.key);
-        for record in case.of_replica(node, partition, Seq(0), at).rev() {
+        let mut discards = vec![(discarded, at)];
+        let mut intervals: Vec<Interval> = Vec::new();
+        let partition = ctx.scenario.partition_of(missing.key);
+        for record in ctx.replica_records(node, partition, Seq(0), at).rev() {
             match record.kind {
                 Kind::Discarded {
                     position,
                     write: Some(write),
                     ..
-                } if covers(position, write) => gone.push((position, record.seq)),
+                } if covers(position, write) => discards.push((position, record.seq)),
                 Kind::Persisted {
                     position,
                     write: Some(write),
                     ..
                 } if covers(position, write) => {
-                    let left = gone.iter().rfind(|(other, _)| *other == position);
-                    let Some((_, until)) = left.copied() else {
+                    let discard = discards.iter().rfind(|(other, _)| *other == position);
+                    let Some((_, until)) = discard.copied() else {
                         continue;
                     };
                     let from = record.seq;
-                    stays.push(Stay { write, from, until });
-                    if record.at <= case.at(held) && until == at {
+                    intervals.push(Interval { write, from, until });
+                    if record.at <= ctx.time_of(later_stored) && until == at {
                         break;
                     }
                 }
@@ -143,40 +161,45 @@ impl WriteOrder {
         }
         // Picks one entry after another, and each time the one that stays longest. So none of them can be
         // left out.
-        let mut covered = held;
+        let mut covered = later_stored;
         while covered < at {
-            let next = stays
+            let next = intervals
                 .iter()
-                .filter(|stay| case.at(stay.from) <= case.at(covered) && covered < stay.until)
-                .max_by_key(|stay| stay.until);
-            let Some(stay) = next else { return };
-            evidence.extend([stay.from, stay.until]);
-            evidence.extend(self.invocation(stay.write).map(|begun| begun.invoked));
-            covered = stay.until;
+                .filter(|interval| {
+                    ctx.time_of(interval.from) <= ctx.time_of(covered) && covered < interval.until
+                })
+                .max_by_key(|interval| interval.until);
+            let Some(interval) = next else { return };
+            evidence.extend([interval.from, interval.until]);
+            evidence.extend(
+                self.invocation(interval.write)
+                    .map(|invocation| invocation.invoked),
+            );
+            covered = interval.until;
         }
     }
 
     /// The last record between two in which a write reached a replica's disk.
-    fn on_disk(
+    fn last_write_to_disk(
         &self,
-        case: &Case<'_>,
+        ctx: &Context<'_>,
         node: NodeId,
         write: WriteId,
         after: Seq,
         before: Seq,
     ) -> Option<Seq> {
-        let partition = case.scenario.partition_of(self.invocation(write)?.key);
-        let mut records = case.of_replica(node, partition, after, before);
-        let is_it = |record: &&Record| match record.kind {
-            Kind::Persisted { write: of, .. } => of == Some(write),
+        let partition = ctx.scenario.partition_of(self.invocation(write)?.key);
+        let mut records = ctx.replica_records(node, partition, after, before);
+        let stores_write = |record: &&Record| match record.kind {
+            Kind::Persisted { write: stored, .. } => stored == Some(write),
             Kind::Stored {
-                write: of,
+                write: stored,
                 newest: true,
                 ..
-            } => of == write,
+            } => stored == write,
             _ => false,
         };
-        records.rfind(is_it).map(|record| record.seq)
+        records.rfind(stores_write).map(|record| record.seq)
     }
 
     fn holds(&self, node: NodeId, write: WriteId) -> bool {
@@ -185,23 +208,26 @@ impl WriteOrder {
     }
 }
 
-/// The time that an entry was on a disk.
+/// The records between which an entry was on a disk.
 #[derive(Clone, Copy, Debug)]
-struct Stay {
+struct Interval {
     write: WriteId,
     from: Seq,
     until: Seq,
 }
 
 /// Why the store counts the later write as older than the earlier one, in a sentence or more.
-fn misplaced(
-    case: &Case<'_>,
+fn describe_misordering(
+    ctx: &Context<'_>,
     finding: &Finding,
-    earlier: Earlier,
+    earlier: Dependency,
     evidence: &mut Vec<Seq>,
 ) -> String {
-    let (later_write, earlier_write) = (words::chip(finding.later), words::chip(earlier.write));
-    let mut told = vec![match earlier.version {
+    let (later_write, earlier_write) = (
+        words::write_label(finding.write),
+        words::write_label(earlier.write),
+    );
+    let mut parts = vec![match earlier.version {
         Version::Stamp { .. } => tr!(
             "But {later_write} got the earlier timestamp, so the store counts it as older than {earlier_write}."
         ),
@@ -215,76 +241,87 @@ fn misplaced(
     }];
     match earlier.version {
         Version::Stamp { .. } => {
-            let begun = case.index.invoked(finding.later);
-            let later = case.version_in(finding.at, finding.later);
+            let invoked = ctx.index.invoked(finding.write);
+            let later_version = ctx.version_in(finding.at, finding.write);
             let stamps = [
-                (finding.later, later, begun, finding.at),
-                (earlier.write, Some(earlier.version), None, earlier.by),
+                (finding.write, later_version, invoked, finding.at),
+                (
+                    earlier.write,
+                    Some(earlier.version),
+                    None,
+                    earlier.learnt_at,
+                ),
             ];
-            for (write, version, begun, known) in stamps {
-                let Some((set, node, by_us)) =
-                    version.and_then(|version| case.clock_of(version, begun, known))
+            for (write, version, invoked, known) in stamps {
+                let Some(skew) =
+                    version.and_then(|version| ctx.skew_of_stamp(version, invoked, known))
                 else {
                     continue;
                 };
-                told.push(words::wrong_clock(case.names().node(node), write, by_us));
-                evidence.push(set);
+                parts.push(words::wrong_clock(ctx.names(), write, skew));
+                evidence.push(skew.seq);
             }
         }
         Version::Log(Position { epoch, .. }) => {
-            let partition = case.scenario.partition_of(earlier.key);
-            if let Some(promotion) = case.index.promotion(partition, epoch) {
-                told.push(tr!(
+            let partition = ctx.scenario.partition_of(earlier.key);
+            if let Some(promotion) = ctx.index.promotion(partition, epoch) {
+                parts.push(tr!(
                     "{replica} had become leader of epoch {epoch} at {time}.",
-                    replica = case.names().node(promotion.node),
-                    time = words::moment(case.at(promotion.seq))
+                    replica = ctx.names().node(promotion.node),
+                    time = words::time(ctx.time_of(promotion.seq))
                 ));
                 evidence.push(promotion.seq);
             }
         }
         _ => {}
     }
-    sentences(&told)
+    sentences(&parts)
 }
 
 /// The last record, up to the time of `moment`, in which a version of a key reached a disk.
-fn stored(case: &Case<'_>, node: NodeId, key: KeyId, moment: Seq) -> Option<Seq> {
-    let partition = case.scenario.partition_of(key);
-    let records = case.of_replica(node, partition, Seq(0), Seq(u32::MAX));
-    let records = records.take_while(|record| record.at <= case.at(moment));
-    let is_it = |record: &&Record| matches!(record.kind, Kind::Stored { key: of, newest: true, .. } if of == key);
-    records.filter(is_it).last().map(|record| record.seq)
+fn last_stored_by_time(ctx: &Context<'_>, node: NodeId, key: KeyId, moment: Seq) -> Option<Seq> {
+    let partition = ctx.scenario.partition_of(key);
+    let records = ctx.replica_records(node, partition, Seq(0), Seq(u32::MAX));
+    let records = records.take_while(|record| record.at <= ctx.time_of(moment));
+    let stores_key = |record: &&Record| matches!(record.kind, Kind::Stored { key: stored, newest: true, .. } if stored == key);
+    records.filter(stores_key).last().map(|record| record.seq)
 }
 
 /// Why the replica missed the write, as the end of a sentence: ": #1 was on its way to F1, and would arrive
 /// 40 ms later".
-fn why(case: &Case<'_>, look: Look, missing: Missing, evidence: &mut Vec<Seq>) -> String {
-    let lacking = Lacking::at(case, look, missing);
-    if lacking.is_on_disk()
-        && let Some((replaced, by)) = last(case, look.node, missing.key, look.served)
-        && by != missing.write
+fn describe_cause(
+    ctx: &Context<'_>,
+    lookup: Lookup,
+    missing: MissingWrite,
+    evidence: &mut Vec<Seq>,
+) -> String {
+    let stale_replicas = StaleReplicas::single(ctx, lookup, missing);
+    if stale_replicas.is_on_disk()
+        && let Some((replaced, replacement)) =
+            last_stored(ctx, lookup.node, missing.key, lookup.seq)
+        && replacement != missing.write
     {
-        evidence.extend(lacking.evidence().chain([replaced]));
+        evidence.extend(stale_replicas.evidence().chain([replaced]));
         return tr!(
             ": {other_write} had taken its place",
-            other_write = words::chip(by)
+            other_write = words::write_label(replacement)
         );
     }
-    evidence.extend(lacking.evidence());
-    words::cause_at_end(lacking.describe_causes(case, missing, Since::JustTold))
+    evidence.extend(stale_replicas.evidence());
+    words::cause_at_end(stale_replicas.describe_causes(ctx, missing, RelativeTo::LastEvent))
 }
 
 /// The last version of a key that reached a disk: the record in which it did, and the write.
-fn last(case: &Case<'_>, node: NodeId, key: KeyId, now: Seq) -> Option<(Seq, WriteId)> {
-    let partition = case.scenario.partition_of(key);
-    let records = case.of_replica(node, partition, Seq(0), Seq(now.0 + 1));
+fn last_stored(ctx: &Context<'_>, node: NodeId, key: KeyId, now: Seq) -> Option<(Seq, WriteId)> {
+    let partition = ctx.scenario.partition_of(key);
+    let records = ctx.replica_records(node, partition, Seq(0), Seq(now.0 + 1));
     records.rev().find_map(|record| match record.kind {
         Kind::Stored {
-            key: of,
+            key: stored_key,
             write,
             newest: true,
             ..
-        } if of == key => Some((record.seq, write)),
+        } if stored_key == key => Some((record.seq, write)),
         _ => None,
     })
 }

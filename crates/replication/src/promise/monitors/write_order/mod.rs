@@ -1,18 +1,14 @@
-//! Checks that each write comes after all writes that must come first: on each replica that holds it, and in
-//! the store's own order.
+//! Checks that each write comes after its dependencies: on each replica that holds it, and in the store's version order.
 //!
-//! Each session keeps a list of the writes that must come before its later ones. The promise decides which
-//! writes these are. The monitor judges a replica when a write reaches its disk, and when the disk loses
-//! another write. It does this at the end of a moment, because one change can bring several writes to a disk
-//! at once.
+//! This is the shared part of the monitors of monotonic writes and writes follow reads. They decide which writes become
+//! dependencies of a session's later writes. A replica is checked when a write reaches its disk, and when the disk loses
+//! another write. The checks run at the end of a moment, because one change can bring several writes to a disk at once.
 //!
-//! A session's list only grows, and a disk usually only gains writes. So one number for each session and
-//! replica is enough: how many writes from the beginning of the list are all there. The number grows as
-//! writes arrive, and shrinks only when a disk loses something.
+//! A session's dependency list only grows, and a disk usually only gains writes. So one number for each session and replica is
+//! enough: the length of the prefix of the list that the disk holds. It shrinks only when the disk loses something.
 //!
-//! A write's place in the store's own order is checked once, when its version first appears: on a disk, in
-//! the reply to its writer, or in a read. If the order puts the write before one that must come first, that
-//! is one violation. The replicas that the write reaches add no others.
+//! The version order is checked once for each write, when its version first appears: on a disk, in the reply to its writer, or
+//! in a read. If a dependency supersedes the write, that is one violation. The replicas that the write reaches add no others.
 
 use smallvec::SmallVec;
 
@@ -20,7 +16,7 @@ use crate::primitives::ids::{ClientId, KeyId, KeySet, NodeId, Version, WriteId};
 use crate::primitives::in_place::clone_in_place;
 use crate::promise::monitors::write_order::disks::Disks;
 use crate::promise::read_value;
-use crate::promise::sessions::{Again, Open, Sessions};
+use crate::promise::sessions::{OpenOp, Retry, Sessions};
 use crate::scenario::Scenario;
 use crate::trace::{Action, Kind, Outcome, Record, Seq};
 
@@ -29,42 +25,40 @@ mod explain;
 #[cfg(test)]
 mod tests;
 
-/// The writes of all sessions, and what all replicas hold of them.
+/// The writes and dependencies of all sessions, and what each replica holds of them.
 #[derive(Debug)]
 pub(crate) struct WriteOrder {
     nodes: usize,
     disks: Disks,
-    operations: Sessions,
+    open_ops: Sessions,
     /// By write, from #1.
     writes: Vec<Write>,
+    /// By client.
     sessions: Vec<Session>,
-    /// By session and node: the length of the prefix of `Session::earlier` that the replica holds. A check starts there,
+    /// By session and node: the length of the prefix of `Session::dependencies` that the replica holds. A check starts there,
     /// so that a run takes linear time.
     held_prefix: Vec<u32>,
     /// Checks that wait for the end of this moment: a batch may store a write just before its dependency.
     pending: Vec<PendingCheck>,
-    /// The number of tests. A pair of a write and a replica is a test if the write's session needed something
-    /// on that replica.
-    pub checked: u32,
+    /// A pair of a write and a replica is a test if the write has a dependency on a key that the replica stores.
+    pub times_tested: u32,
 }
 
-clone_in_place!(WriteOrder: nodes, disks, operations, writes, sessions, held_prefix, pending, checked);
+clone_in_place!(WriteOrder: nodes, disks, open_ops, writes, sessions, held_prefix, pending, times_tested);
 
-/// A write.
 #[derive(Clone, Copy, Debug, Default)]
 struct Write {
     /// Set when the write is invoked.
     invocation: Option<Invocation>,
     /// Whether a session knows that the write took effect.
-    known: bool,
-    /// Whether its version has appeared.
+    is_known: bool,
     is_order_checked: bool,
-    /// The replicas whose disks hold it, as bits.
+    /// The replicas whose disks hold the write, as bits.
     held_by: u16,
-    /// The replicas where it has counted as a test, as bits.
-    checked_at: u16,
-    /// The replicas that held it without an earlier write, as bits.
-    broken_at: u16,
+    /// The replicas on which the write has counted as a test, as bits.
+    tested_on: u16,
+    /// The replicas that held the write without one of its dependencies, as bits.
+    broken_on: u16,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -72,63 +66,61 @@ struct Invocation {
     client: ClientId,
     key: KeyId,
     invoked: Seq,
-    /// How many writes from the beginning of `Session::earlier` must come before this one.
-    dependencies: u32,
-    /// The keys of those writes.
+    /// The write depends on this many entries at the start of `Session::dependencies`.
+    dependency_count: u32,
+    /// The keys of those entries.
     dependency_keys: KeySet,
-    /// The index of the last of them that has the same key as this write.
-    of_key: Option<u32>,
+    /// The index of the last of those entries that has the same key as this write.
+    last_same_key: Option<u32>,
 }
 
 #[derive(Debug)]
 struct Session {
-    /// The writes that must come before its later ones, in the order in which it learnt of them. Each has the
-    /// index of the previous one with the same key.
-    earlier: Vec<(Earlier, Option<u32>)>,
-    keys: KeySet,
-    /// By key.
-    of_key: Vec<OfKey>,
-    /// Its own writes, in the order of invocation.
+    /// In the order in which the session learnt of them.
+    dependencies: Vec<Entry>,
+    dependency_keys: KeySet,
+    by_key: Vec<KeyDependencies>,
+    /// The session's own writes, in the order of invocation.
     writes: Vec<WriteId>,
 }
 
-clone_in_place!(Session: earlier, keys, of_key, writes);
+clone_in_place!(Session: dependencies, dependency_keys, by_key, writes);
 
-/// What a session knows of a key.
+/// An entry of `Session::dependencies`. The entries of each key form a linked list.
+#[derive(Clone, Copy, Debug)]
+struct Entry {
+    dependency: Dependency,
+    previous_same_key: Option<u32>,
+}
+
+/// A session's dependencies on one key.
 #[derive(Clone, Debug, Default)]
-struct OfKey {
-    /// The index in `Session::earlier` of the last write to this key.
+struct KeyDependencies {
+    /// The index of the last one in `Session::dependencies`.
     last: Option<u32>,
-    /// The known versions that no other known version supersedes.
+    /// The versions among them that no other one supersedes.
     newest: SmallVec<Version, 1>,
 }
 
-/// A write that must come before a session's later ones.
+/// A write that must come before a session's later writes.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Earlier {
-    /// The write.
+pub(crate) struct Dependency {
     pub write: WriteId,
-    /// Its key.
     pub key: KeyId,
-    /// Its version, as the session heard or saw it.
     pub version: Version,
-    /// The record from which the session knows it.
-    pub by: Seq,
-    /// Its invocation, if it is the session's own write.
+    /// The acknowledgement or the read from which the session knows the write.
+    pub learnt_at: Seq,
+    /// The invocation, if this is the session's own write.
     pub invoked: Option<Seq>,
-    /// Set if the session had sent the same write before.
-    pub again: Option<Again>,
+    /// Set if the acknowledged request was a retry.
+    pub retry: Option<Retry>,
 }
 
+/// A check that the record `at` has made necessary.
 #[derive(Clone, Copy, Debug)]
 enum PendingCheck {
-    /// The store's order puts a write before an earlier one, which is at index `earlier` of its session's
-    /// list.
-    Misplaced {
-        write: WriteId,
-        earlier: u32,
-        at: Seq,
-    },
+    /// The dependency at this index of the session's list supersedes the write.
+    Misordered { write: WriteId, index: u32, at: Seq },
     /// A write has reached a disk.
     Persisted {
         write: WriteId,
@@ -141,7 +133,7 @@ enum PendingCheck {
     RolledBack { node: NodeId, key: KeyId, at: Seq },
 }
 
-/// A disk lost something of a key. From index `first` of a session's list on, writes may be missing there.
+/// A disk lost a write to a key. From index `first` of a session's list on, dependencies may be missing there.
 #[derive(Clone, Copy, Debug)]
 struct Loss {
     client: ClientId,
@@ -151,213 +143,198 @@ struct Loss {
     at: Seq,
 }
 
-/// A write that does not come after one that must come first.
+/// A write that does not come after one of its dependencies.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Finding {
-    pub later: WriteId,
+    pub write: WriteId,
     /// The record that completes the violation.
     pub at: Seq,
-    pub wrong: Wrong,
+    pub anomaly: Anomaly,
 }
 
-/// What is wrong with a write.
 #[derive(Clone, Copy, Debug)]
-pub(crate) enum Wrong {
-    /// A replica holds the write, but misses an earlier one.
-    Without {
+pub(crate) enum Anomaly {
+    /// A replica holds the write, but misses a dependency.
+    MissingDependency {
         node: NodeId,
         /// The key of the lost write, if the replica has just lost one.
-        lost: Option<KeyId>,
+        lost_key: Option<KeyId>,
     },
-    /// The store's own order puts the write before one that its session knew of, which is at index `earlier`
-    /// of the session's list.
-    Misplaced { earlier: u32 },
+    /// The dependency at this index of the session's list supersedes the write.
+    Misordered { index: u32 },
 }
 
 impl WriteOrder {
-    /// A monitor that has seen nothing yet.
     pub fn new(scenario: &Scenario) -> Self {
         let structure = &scenario.structure;
         let (clients, nodes) = (scenario.clients.len(), usize::from(structure.nodes));
         let session = Session {
-            earlier: Vec::new(),
-            keys: KeySet::default(),
-            of_key: vec![OfKey::default(); usize::from(structure.keys)],
+            dependencies: Vec::new(),
+            dependency_keys: KeySet::default(),
+            by_key: vec![KeyDependencies::default(); usize::from(structure.keys)],
             writes: Vec::new(),
         };
         WriteOrder {
             nodes,
             disks: Disks::new(structure),
-            operations: Sessions::new(clients),
+            open_ops: Sessions::new(clients),
             writes: Vec::new(),
             sessions: vec![session; clients],
             held_prefix: vec![0; clients * nodes],
             pending: Vec::new(),
-            checked: 0,
+            times_tested: 0,
         }
     }
 
-    /// Looks at what happened next. Returns the client's operation that has just ended, if one has.
+    /// Processes the next group of records. Returns the client's operation that has just ended, if one has.
     #[cfg_attr(not(any(feature = "parts", debug_assertions)), inline(always))]
-    pub fn observe(&mut self, what: &[Record]) -> Option<Open> {
-        let seq = what[0].seq;
-        match what[0].kind {
+    pub fn observe(&mut self, records: &[Record]) -> Option<OpenOp> {
+        let seq = records[0].seq;
+        match records[0].kind {
             Kind::Invoked { op, action } => {
-                self.operations.begin(op, action, seq);
+                self.open_ops.begin(op, action, seq);
                 if let Action::Write { write, key, .. } = action {
-                    self.begin(op.client, write, key, seq);
+                    self.add_write(op.client, write, key, seq);
                 }
             }
-            Kind::Recognised { op, earlier, .. } => self.operations.recognise(op, earlier, seq),
-            Kind::Saw { .. } => self.on_read(what),
+            Kind::Recognised { op, earlier, .. } => self.open_ops.recognise(op, earlier, seq),
+            Kind::Saw { .. } => self.on_read(records),
             Kind::Ended { op, outcome } => {
-                let open = self.operations.end(op)?;
-                // A repeated request keeps the place of the first one.
-                if open.again.is_none()
+                let open = self.open_ops.end(op)?;
+                // A retry keeps the version of the original write.
+                if open.retry.is_none()
                     && let (Action::Write { write, .. }, Outcome::Written { version }) =
                         (open.action, outcome)
                 {
-                    self.on_acknowledged(write, version, seq);
+                    self.times_tested += u32::from(self.check_version_order(write, version, seq));
                 }
                 return Some(open);
             }
             Kind::Appended { .. } => {}
-            _ => self.observe_disk(what),
+            _ => self.observe_disk(records),
         }
         None
     }
 
-    /// A session makes a write. Everything that the session knows now must come before it.
-    fn begin(&mut self, client: ClientId, write: WriteId, key: KeyId, invoked: Seq) {
+    /// Adds a session's new write, which depends on the session's whole list so far.
+    fn add_write(&mut self, client: ClientId, write: WriteId, key: KeyId, invoked: Seq) {
         let session = &mut self.sessions[usize::from(client.0)];
         let invocation = Invocation {
             client,
             key,
             invoked,
-            dependencies: session.earlier.len() as u32,
-            dependency_keys: session.keys,
-            of_key: session.of_key[usize::from(key.0)].last,
+            dependency_count: session.dependencies.len() as u32,
+            dependency_keys: session.dependency_keys,
+            last_same_key: session.by_key[usize::from(key.0)].last,
         };
         let count = write.0 as usize;
         if self.writes.len() < count {
             self.writes.resize(count, Write::default());
         }
-        let write_of = &mut self.writes[count - 1];
-        if write_of.invocation.is_none() {
-            write_of.invocation = Some(invocation);
+        let state = &mut self.writes[count - 1];
+        if state.invocation.is_none() {
+            state.invocation = Some(invocation);
             session.writes.push(write);
         }
     }
 
-    /// This write must come before the session's later ones.
-    pub fn learn(&mut self, client: ClientId, earlier: Earlier) {
-        let Earlier {
-            write,
-            key,
-            version,
-            ..
-        } = earlier;
-        if let Some(write) = self.writes.get_mut(write_index(write)) {
-            write.known = true;
+    /// Makes a write a dependency of the session's later writes.
+    pub fn add_dependency(&mut self, client: ClientId, dependency: Dependency) {
+        let (key, version) = (dependency.key, dependency.version);
+        if let Some(write) = self.writes.get_mut(write_index(dependency.write)) {
+            write.is_known = true;
         }
         let session = &mut self.sessions[usize::from(client.0)];
-        let of_key = &mut session.of_key[usize::from(key.0)];
-        // If the session already knows a write that supersedes this one, that is enough. But of merged
-        // writes, each one is needed.
-        let is_one_of_many = self.disks.merge() && !version.is_merged();
-        if !is_one_of_many || !matches!(version, Version::Dotted { .. }) {
-            let mut newest = of_key.newest.iter();
-            if newest.any(|newest| read_value::includes(newest, &version)) {
+        let on_key = &mut session.by_key[usize::from(key.0)];
+        // A dependency that supersedes this write makes it redundant. But of writes that get merged, each one is needed.
+        let is_merge_part = self.disks.merges()
+            && !version.is_merged()
+            && matches!(version, Version::Dotted { .. });
+        if !is_merge_part {
+            let newest = &mut on_key.newest;
+            if newest
+                .iter()
+                .any(|other| read_value::includes(other, &version))
+            {
                 return;
             }
-            of_key
-                .newest
-                .retain(|other| !read_value::includes(&version, other));
-            of_key.newest.push(version);
+            newest.retain(|other| !read_value::includes(&version, other));
+            newest.push(version);
         }
-        let before = of_key.last.replace(session.earlier.len() as u32);
-        session.keys.insert(key);
-        session.earlier.push((earlier, before));
+        let previous_same_key = on_key.last.replace(session.dependencies.len() as u32);
+        session.dependency_keys.insert(key);
+        session.dependencies.push(Entry {
+            dependency,
+            previous_same_key,
+        });
     }
 
-    /// The invocation of this write, if it is the session's own and nobody knows yet that it took effect.
-    pub fn own_in_doubt(&self, client: ClientId, write: WriteId) -> Option<Seq> {
-        let write = self
-            .writes
-            .get(write_index(write))
-            .filter(|write| !write.known);
-        let invocation = write?
-            .invocation
-            .filter(|invocation| invocation.client == client)?;
-        Some(invocation.invoked)
+    /// The invocation of a write, if it is the client's own and nobody knows yet that it took effect.
+    pub fn own_write_in_doubt(&self, client: ClientId, write: WriteId) -> Option<Seq> {
+        let state = self.writes.get(write_index(write))?;
+        let invocation = state.invocation?;
+        (!state.is_known && invocation.client == client).then_some(invocation.invoked)
     }
 
-    /// A write is acknowledged with this version.
-    fn on_acknowledged(&mut self, write: WriteId, version: Version, at: Seq) {
-        self.checked += u32::from(self.check_version_order(write, version, at));
-    }
-
-    /// A client sees what a read returned for one key.
-    fn on_read(&mut self, saws: &[Record]) {
+    /// Checks the version order of the writes that a read returned for one key.
+    fn on_read(&mut self, saw_records: &[Record]) {
         let mut tested = false;
-        for saw in saws {
-            if let Some(held) = read_value::held_in(saw)
-                && let (Some(write), Some(version)) = (held.write, held.version)
-            {
-                tested |= self.check_version_order(write, version, saw.seq);
-            }
+        for (write, version, seq) in read_value::writes(saw_records) {
+            tested |= self.check_version_order(write, version, seq);
         }
-        self.checked += u32::from(tested);
+        self.times_tested += u32::from(tested);
     }
 
-    /// Checks a write's place in the store's own order when its version appears for the first time. Returns
-    /// whether the write is in the wrong place.
+    /// Checks a write's version against those of its dependencies, when it appears for the first time. Returns whether a
+    /// dependency supersedes it.
     fn check_version_order(&mut self, write: WriteId, version: Version, at: Seq) -> bool {
-        let Some(of) = self.writes.get_mut(write_index(write)) else {
+        let Some(state) = self.writes.get_mut(write_index(write)) else {
             return false;
         };
-        let Some(invocation) = of.invocation.filter(|_| !of.is_order_checked) else {
+        let (Some(invocation), false) = (state.invocation, state.is_order_checked) else {
             return false;
         };
-        of.is_order_checked = true;
+        state.is_order_checked = true;
+        let is_dotted = matches!(version, Version::Dotted { .. });
         // Merged writes have no order: each one adds its part.
-        if self.disks.merge() && matches!(version, Version::Dotted { .. }) {
+        if self.disks.merges() && is_dotted {
             return false;
         }
-        let earlier = &self.sessions[usize::from(invocation.client.0)].earlier;
-        let mut next = invocation.of_key;
+        let dependencies = &self.sessions[usize::from(invocation.client.0)].dependencies;
+        let mut next = invocation.last_same_key;
         while let Some(index) = next {
-            let (one, before) = &earlier[index as usize];
-            if one.version.supersedes(&version) {
-                let earlier = index;
+            let entry = &dependencies[index as usize];
+            if entry.dependency.version.supersedes(&version) {
                 self.pending
-                    .push(PendingCheck::Misplaced { write, earlier, at });
+                    .push(PendingCheck::Misordered { write, index, at });
                 return true;
             }
-            // If all versions have one order, the last write that the session knows is the newest, so one
-            // check is enough.
-            next = before.filter(|_| matches!(version, Version::Dotted { .. }));
+            // If versions are totally ordered, the last dependency on the key is the newest, so one check is enough.
+            if !is_dotted {
+                break;
+            }
+            next = entry.previous_same_key;
         }
         false
     }
 
-    /// A record about a disk.
+    /// Processes a group of records about a disk.
     #[inline(never)]
-    fn observe_disk(&mut self, what: &[Record]) {
-        let Record { seq, kind, .. } = what[0];
+    fn observe_disk(&mut self, records: &[Record]) {
+        let Record { seq, kind, .. } = records[0];
         match kind {
             Kind::Persisted { .. } | Kind::Stored { .. } => {
-                let misplaced = self.check_stored_version(&what[0]);
-                let persisted = self.apply_to_disk(&what[0]);
-                let tested = persisted.is_some_and(|(write, node)| self.mark_checked(write, node));
-                self.checked += u32::from(tested || misplaced);
+                let is_misordered = self.check_stored_version(&records[0]);
+                let persisted = self.apply_to_disk(&records[0]);
+                let tested = persisted.is_some_and(|(write, node)| self.mark_tested(write, node));
+                self.times_tested += u32::from(tested || is_misordered);
                 if let Some((write, node)) = persisted {
                     let at = seq;
                     self.pending
                         .push(PendingCheck::Persisted { write, node, at });
                 }
             }
-            Kind::TombstoneGone { key, version, .. } => self.disks.forget(key, version),
+            Kind::TombstoneGone { key, version, .. } => self.disks.forget_deletion(key, version),
             Kind::Discarded {
                 node,
                 position,
@@ -375,83 +352,79 @@ impl WriteOrder {
             Kind::Crashed {
                 node,
                 disk_lost: true,
-            } => self.wipe(node, &what[0]),
+            } => self.wipe(node, &records[0]),
             Kind::Restored { node, .. } => {
-                self.wipe(node, &what[0]);
+                self.wipe(node, &records[0]);
                 let mut tested = false;
-                for record in &what[1..] {
+                for record in &records[1..] {
                     tested |= self.check_stored_version(record);
                     if let Some((write, node)) = self.apply_to_disk(record) {
-                        tested |= self.mark_checked(write, node);
+                        tested |= self.mark_tested(write, node);
                         let at = record.seq;
                         self.pending
                             .push(PendingCheck::Persisted { write, node, at });
                     }
                 }
-                self.checked += u32::from(tested);
+                self.times_tested += u32::from(tested);
             }
             _ => {}
         }
     }
 
     /// Call this when all records of one moment have been observed.
-    pub fn settle(&mut self, found: &mut Vec<Finding>) {
+    pub fn settle(&mut self, findings: &mut Vec<Finding>) {
         if !self.pending.is_empty() {
-            self.run_pending_checks(found);
+            self.run_pending_checks(findings);
         }
     }
 
     #[inline(never)]
-    fn run_pending_checks(&mut self, found: &mut Vec<Finding>) {
+    fn run_pending_checks(&mut self, findings: &mut Vec<Finding>) {
         let pending = std::mem::take(&mut self.pending);
-        // The order matters here. First come the writes in a wrong place of the store's order: each is one
+        // The order matters here. First come the misordered writes: each is one
         // violation, on whatever replicas it is. Then come the losses of disks, because everything else is
         // judged by what the disks still have. Last come the writes that have just arrived.
         let mut losses: SmallVec<Loss, 2> = SmallVec::new();
-        for one in &pending {
-            match *one {
+        for check in &pending {
+            match *check {
                 PendingCheck::Discarded { node, key, at } => {
                     self.rewind_prefixes(node, key, at, true, &mut losses);
                 }
                 PendingCheck::RolledBack { node, key, at } => {
                     self.rewind_prefixes(node, key, at, false, &mut losses);
                 }
-                PendingCheck::Misplaced { write, earlier, at } => {
-                    self.writes[write_index(write)].broken_at = u16::MAX;
-                    let wrong = Wrong::Misplaced { earlier };
-                    found.push(Finding {
-                        later: write,
-                        at,
-                        wrong,
-                    });
+                PendingCheck::Misordered { write, index, at } => {
+                    self.writes[write_index(write)].broken_on = u16::MAX;
+                    let anomaly = Anomaly::Misordered { index };
+                    findings.push(Finding { write, at, anomaly });
                 }
                 PendingCheck::Persisted { .. } => {}
             }
         }
-        for one in &pending {
-            if let PendingCheck::Persisted { write, node, at } = *one {
-                self.check_dependencies(write, node, at, None, found);
+        for check in &pending {
+            if let PendingCheck::Persisted { write, node, at } = *check {
+                self.check_dependencies(write, node, at, None, findings);
             }
         }
         for loss in losses {
-            self.recheck_dependents(loss, found);
+            self.recheck_dependents(loss, findings);
         }
         // Keeps the list's memory for the next moment.
         self.pending = pending;
         self.pending.clear();
     }
 
-    /// A disk loses something. If it loses several writes to a key at one moment, only the last loss is kept.
-    fn queue_rollback(&mut self, now: PendingCheck) {
-        let of = |one: &PendingCheck| match *one {
+    /// Queues the check for a disk that has lost something. Of several losses on one key at one moment, only the last is kept.
+    fn queue_rollback(&mut self, rollback: PendingCheck) {
+        let target = |check: &PendingCheck| match *check {
             PendingCheck::Discarded { node, key, .. }
             | PendingCheck::RolledBack { node, key, .. } => Some((node, key)),
-            PendingCheck::Persisted { .. } | PendingCheck::Misplaced { .. } => None,
+            PendingCheck::Persisted { .. } | PendingCheck::Misordered { .. } => None,
         };
         let mut others = self.pending.iter_mut();
-        match others.find(|other| of(other) == of(&now)) {
-            Some(other) => *other = now,
-            None => self.pending.push(now),
+        match others.find(|other| target(other) == target(&rollback)) {
+            Some(other) => *other = rollback,
+            None => self.pending.push(rollback),
         }
     }
 
@@ -492,12 +465,12 @@ impl WriteOrder {
                 ..
             } if self.disks.is_replica(node) => {
                 let writes = &mut self.writes;
-                let mut gone = |write: WriteId| {
+                let mut on_replaced = |write: WriteId| {
                     if let Some(write) = writes.get_mut(write_index(write)) {
                         write.held_by &= !node.bit();
                     }
                 };
-                if self.disks.store(record, &mut gone) {
+                if self.disks.store(record, &mut on_replaced) {
                     let at = record.seq;
                     self.queue_rollback(PendingCheck::RolledBack { node, key, at });
                 }
@@ -510,58 +483,60 @@ impl WriteOrder {
         Some((write, node))
     }
 
-    /// Marks a write as checked on a replica. Returns whether that is new, since a write may be stored there twice.
-    fn mark_checked(&mut self, write: WriteId, node: NodeId) -> bool {
+    /// Marks a write as tested on a replica. Returns whether that is new, since a write may be stored there twice.
+    fn mark_tested(&mut self, write: WriteId, node: NodeId) -> bool {
         let write = &mut self.writes[write_index(write)];
-        let dependencies = write
+        let dependency_keys = write
             .invocation
             .map_or(KeySet::default(), |invocation| invocation.dependency_keys);
-        let first = write.checked_at & node.bit() == 0 && self.disks.store_some(node, dependencies);
-        write.checked_at |= node.bit() * u16::from(first);
-        first
+        let is_new =
+            write.tested_on & node.bit() == 0 && self.disks.stores_any(node, dependency_keys);
+        write.tested_on |= node.bit() * u16::from(is_new);
+        is_new
     }
 
-    /// Checks whether a replica holds a write but misses one that must come first. Each case is found only
-    /// once. If the replica has just lost a write, `key` is the key of that write, and only missing writes to
-    /// this key count.
+    /// Checks whether a replica holds a write but misses one of its dependencies. Each case is found only once. If the replica
+    /// has just lost a write to `lost_key`, only dependencies on that key count.
     fn check_dependencies(
         &mut self,
-        later: WriteId,
+        write: WriteId,
         node: NodeId,
         at: Seq,
-        key: Option<KeyId>,
-        found: &mut Vec<Finding>,
+        lost_key: Option<KeyId>,
+        findings: &mut Vec<Finding>,
     ) {
-        let write = self.writes[write_index(later)];
-        let Some(invocation) = write.invocation else {
+        let state = self.writes[write_index(write)];
+        let Some(invocation) = state.invocation else {
             return;
         };
-        if write.held_by & node.bit() == 0 || write.broken_at & node.bit() != 0 {
+        if state.held_by & node.bit() == 0 || state.broken_on & node.bit() != 0 {
             return;
         }
-        let pair = self.prefix_index(invocation.client, node);
-        let earlier = &self.sessions[usize::from(invocation.client.0)].earlier
-            [..invocation.dependencies as usize];
-        let is_held =
-            |(one, _): &&(Earlier, Option<u32>)| !self.disks.lack(node, one.key, &one.version);
-        let Some(open) = earlier.get(self.held_prefix[pair] as usize..) else {
+        let prefix_index = self.prefix_index(invocation.client, node);
+        let session = &self.sessions[usize::from(invocation.client.0)];
+        let dependencies = &session.dependencies[..invocation.dependency_count as usize];
+        let Some(unchecked) = dependencies.get(self.held_prefix[prefix_index] as usize..) else {
             return;
         };
-        let more = open.iter().take_while(is_held).count();
-        self.held_prefix[pair] += more as u32;
-        let finding = Finding {
-            later,
-            at,
-            wrong: Wrong::Without { node, lost: key },
+        let is_held = |Entry { dependency, .. }: &&Entry| {
+            !self.disks.misses(node, dependency.key, &dependency.version)
         };
-        if more < open.len() && (key.is_none() || self.earlier(&finding).is_some()) {
-            self.writes[write_index(later)].broken_at |= node.bit();
-            found.push(finding);
+        let held_count = unchecked.iter().take_while(is_held).count();
+        self.held_prefix[prefix_index] += held_count as u32;
+        let finding = Finding {
+            write,
+            at,
+            anomaly: Anomaly::MissingDependency { node, lost_key },
+        };
+        if held_count < unchecked.len()
+            && (lost_key.is_none() || self.violated_dependency(&finding).is_some())
+        {
+            self.writes[write_index(write)].broken_on |= node.bit();
+            findings.push(finding);
         }
     }
 
-    /// A disk has lost something. Finds for each session the first index from which writes may be missing
-    /// now.
+    /// After a disk has lost a write, cuts each session's held prefix back to the first dependency that may be missing.
     fn rewind_prefixes(
         &mut self,
         node: NodeId,
@@ -571,22 +546,23 @@ impl WriteOrder {
         losses: &mut SmallVec<Loss, 2>,
     ) {
         for (client, session) in self.sessions.iter().enumerate() {
-            let pair = client * self.nodes + usize::from(node.0);
+            let prefix_index = client * self.nodes + usize::from(node.0);
+            // After a rollback of a register, any dependency may be missing.
             let mut first = (!is_log).then_some(0);
             if is_log {
-                let mut next = session.of_key[usize::from(key.0)].last;
+                let mut next = session.by_key[usize::from(key.0)].last;
                 // Entries of one key are in the order of the log.
                 while let Some(index) = next {
-                    let (one, before) = &session.earlier[index as usize];
-                    if !self.disks.lack(node, key, &one.version) {
+                    let entry = &session.dependencies[index as usize];
+                    if !self.disks.misses(node, key, &entry.dependency.version) {
                         break;
                     }
                     first = Some(index);
-                    next = *before;
+                    next = entry.previous_same_key;
                 }
             }
-            if let Some(first) = first.filter(|first| *first < self.held_prefix[pair]) {
-                self.held_prefix[pair] = first;
+            if let Some(first) = first.filter(|first| *first < self.held_prefix[prefix_index]) {
+                self.held_prefix[prefix_index] = first;
                 let client = ClientId(client as u8);
                 losses.push(Loss {
                     client,
@@ -599,8 +575,8 @@ impl WriteOrder {
         }
     }
 
-    /// Judges again all writes of a session that may need the lost one.
-    fn recheck_dependents(&mut self, loss: Loss, found: &mut Vec<Finding>) {
+    /// Checks again all writes of a session that may depend on the lost one.
+    fn recheck_dependents(&mut self, loss: Loss, findings: &mut Vec<Finding>) {
         let Loss {
             client,
             node,
@@ -609,16 +585,16 @@ impl WriteOrder {
             at,
         } = loss;
         let client = usize::from(client.0);
-        let depends_on_it = |writes: &[Write], write: WriteId| {
+        let may_be_affected = |writes: &[Write], write: WriteId| {
             let invocation = writes[write_index(write)].invocation;
-            invocation.is_some_and(|invocation| invocation.dependencies > first)
+            invocation.is_some_and(|invocation| invocation.dependency_count > first)
         };
         let start = self.sessions[client]
             .writes
-            .partition_point(|write| !depends_on_it(&self.writes, *write));
-        for number in start..self.sessions[client].writes.len() {
-            let later = self.sessions[client].writes[number];
-            self.check_dependencies(later, node, at, Some(key), found);
+            .partition_point(|write| !may_be_affected(&self.writes, *write));
+        for index in start..self.sessions[client].writes.len() {
+            let write = self.sessions[client].writes[index];
+            self.check_dependencies(write, node, at, Some(key), findings);
         }
     }
 
@@ -627,36 +603,35 @@ impl WriteOrder {
             return;
         }
         self.disks.wipe(node, record);
-        self.writes
-            .iter_mut()
-            .for_each(|write| write.held_by &= !node.bit());
+        for write in &mut self.writes {
+            write.held_by &= !node.bit();
+        }
         for client in 0..self.sessions.len() {
             self.held_prefix[client * self.nodes + usize::from(node.0)] = 0;
         }
     }
 
-    /// The session and the invocation of the later write.
-    pub fn later(&self, finding: &Finding) -> Option<(ClientId, Seq)> {
-        let invocation = self.invocation(finding.later)?;
+    /// The client that made the write of a finding, and the invocation of that write.
+    pub fn writer(&self, finding: &Finding) -> Option<(ClientId, Seq)> {
+        let invocation = self.invocation(finding.write)?;
         Some((invocation.client, invocation.invoked))
     }
 
-    /// The write that should come before the later one. If the replica misses several, this is the last one
-    /// that the session learnt of.
-    pub fn earlier(&self, finding: &Finding) -> Option<Earlier> {
-        let invocation = self.invocation(finding.later)?;
-        let session = &self.sessions[usize::from(invocation.client.0)];
-        let (node, lost) = match finding.wrong {
-            Wrong::Without { node, lost } => (node, lost),
-            Wrong::Misplaced { earlier } => {
-                return session.earlier.get(earlier as usize).map(|(one, _)| *one);
+    /// The dependency that a finding violates. If the replica misses several, the last one that the session learnt of.
+    pub fn violated_dependency(&self, finding: &Finding) -> Option<Dependency> {
+        let invocation = self.invocation(finding.write)?;
+        let entries = &self.sessions[usize::from(invocation.client.0)].dependencies;
+        match finding.anomaly {
+            Anomaly::Misordered { index } => Some(entries.get(index as usize)?.dependency),
+            Anomaly::MissingDependency { node, lost_key } => {
+                let is_missing = |dependency: &Dependency| {
+                    lost_key.is_none_or(|key| key == dependency.key)
+                        && self.disks.misses(node, dependency.key, &dependency.version)
+                };
+                let newest_first = entries[..invocation.dependency_count as usize].iter().rev();
+                newest_first.map(|entry| entry.dependency).find(is_missing)
             }
-        };
-        let lacks = |one: &Earlier| {
-            lost.is_none_or(|key| key == one.key) && self.disks.lack(node, one.key, &one.version)
-        };
-        let dependencies = session.earlier[..invocation.dependencies as usize].iter();
-        dependencies.rev().map(|(one, _)| *one).find(lacks)
+        }
     }
 
     fn invocation(&self, write: WriteId) -> Option<Invocation> {

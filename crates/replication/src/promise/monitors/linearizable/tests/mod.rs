@@ -5,7 +5,7 @@ use std::slice;
 use test_support::{Random, exceeds, try_all};
 
 use crate::primitives::ids::{ClientId, Dot, Held, KeyId, OpId, Value, Vector, Version, WriteId};
-use crate::promise::monitors::linearizable::monitor::{Finding, Linearizable};
+use crate::promise::monitors::linearizable::monitor::Linearizable;
 use crate::promise::monitors::linearizable::{Judgement, linearizable, zones};
 use crate::promise::tests::histories::*;
 use crate::promise::tests::real_runs;
@@ -372,8 +372,8 @@ fn found(trace: &[Record]) -> Judged {
         monitor.observe(slice::from_ref(record), &mut found);
     }
     Judged {
-        checked: monitor.checked(),
-        broken: found.iter().map(Finding::at).collect(),
+        checked: monitor.times_tested(),
+        broken: found.iter().map(|finding| finding.at).collect(),
     }
 }
 

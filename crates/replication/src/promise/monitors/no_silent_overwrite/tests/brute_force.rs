@@ -61,9 +61,9 @@ fn what_is_found_dropped_agrees_with_the_definition() {
                 monitor.observe(what, &mut findings);
                 rest = later;
             }
-            found.extend(findings.iter().map(|found| (found.at, found.dropped)));
+            found.extend(findings.iter().map(|found| (found.at, found.dropped.write)));
             found.sort();
-            let checked = monitor.checked();
+            let checked = monitor.times_tested();
             let defined = by_definition(trace, kinds);
             assert_eq!(
                 (checked, &found),

@@ -10,11 +10,11 @@ use crate::primitives::ids::{
 };
 use crate::primitives::time::SimTime;
 use crate::promise::monitors::monotonic_writes::MonotonicWrites;
-use crate::promise::monitors::write_order::{Finding, Wrong};
+use crate::promise::monitors::write_order::{Anomaly, Finding};
 use crate::promise::monitors::writes_follow_reads::WritesFollowReads;
 use crate::promise::tests::brute_force::RandomVersions;
 use crate::promise::tests::histories::*;
-use crate::promise::watch::together;
+use crate::promise::together;
 use crate::promise::{Monitor, Promise, Watch};
 use crate::scenario::Scenario;
 use crate::trace::{Action, Kind, Outcome, Record, Seq};
@@ -125,14 +125,14 @@ fn judged_by<M: Monitor<Finding = Finding>>(mut monitor: M, trace: &[Record]) ->
         let now = what[0].at;
         if trace.get(place).is_none_or(|next| next.at != now) {
             monitor.settle(&mut found);
-            let pairs = found.drain(..).map(|one| match one.wrong {
-                Wrong::Without { node, .. } => (now, one.later, Some(node)),
-                Wrong::Misplaced { .. } => (now, one.later, None),
+            let pairs = found.drain(..).map(|one| match one.anomaly {
+                Anomaly::MissingDependency { node, .. } => (now, one.write, Some(node)),
+                Anomaly::Misordered { .. } => (now, one.write, None),
             });
             judged.broken.extend(pairs);
         }
     }
-    judged.checked = monitor.checked();
+    judged.checked = monitor.times_tested();
     judged.broken.sort();
     judged
 }
