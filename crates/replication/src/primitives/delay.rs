@@ -1,8 +1,7 @@
-//! Message delays: a few distributions, each drawn by inverting it at one uniform number.
+//! Delay distributions, sampled by inverse transform: one uniform random `u64` (a draw) goes through the quantile function.
 //!
-//! Inversion keeps the ranks: a longer median or more jitter moves all delays in the same
-//! direction, and never changes their order. All arithmetic uses `libm` and basic operations, roots
-//! included, so that native code and wasm agree bit for bit.
+//! This preserves ranks: a longer median or more jitter moves all delays in the same direction, and never changes their order.
+//! All arithmetic uses `libm` and basic operations, roots included, so that native code and wasm agree bit for bit.
 
 use super::estimate;
 
@@ -41,40 +40,42 @@ impl Delay {
     /// No message takes longer than this: an hour of simulated time.
     pub const MAX_US: u64 = 3_600_000_000;
 
-    /// The delay at this draw, in microseconds.
+    /// Samples the delay for a draw, in microseconds.
     pub(crate) fn at(&self, draw: u64) -> u64 {
-        self.at_by(draw, &mut Sigmas::default())
+        self.at_by(draw, &mut SigmaCache::default())
     }
 
-    /// The same, and quicker if it is called often.
+    /// Like [`Delay::at`], but reuses a cache, which is faster for repeated calls.
     #[cfg_attr(not(any(feature = "parts", debug_assertions)), inline(always))]
-    pub(crate) fn at_by(&self, draw: u64, sigmas: &mut Sigmas) -> u64 {
+    pub(crate) fn at_by(&self, draw: u64, sigmas: &mut SigmaCache) -> u64 {
         // Uses 53 bits and the centre of each cell, so that the result is never 0 or 1.
         let uniform = ((draw >> 11) as f64 + 0.5) / (1u64 << 53) as f64;
+        // Fast path: an approximation, used only if it certainly rounds to the same microsecond.
         let estimate_ms = match *self {
-            Delay::Exponential { mean_ms } if estimate::IS_USED => {
+            Delay::Exponential { mean_ms } if estimate::ENABLED => {
                 Some(mean_ms * estimate::exponential(draw))
             }
             Delay::LogNormal {
                 median_ms,
                 p99_over_p50,
-            } if estimate::IS_USED && p99_over_p50 > 1.0 => {
-                let x = sigmas.of(p99_over_p50) * standard_normal_by(uniform, estimate::polynomial);
+            } if estimate::ENABLED && p99_over_p50 > 1.0 => {
+                let x =
+                    sigmas.get(p99_over_p50) * normal_quantile_with(uniform, estimate::polynomial);
                 estimate::exp(x).map(|factor| median_ms * factor)
             }
             _ => None,
         };
-        whole_us(estimate_ms, || self.quantile_ms(uniform, sigmas)).max(1)
+        round_to_us(estimate_ms, || self.quantile_ms(uniform, sigmas)).max(1)
     }
 
-    /// The delays at several draws, in microseconds. [`Delay::MAX_US`] fits.
+    /// Samples the delays for several draws, in microseconds. [`Delay::MAX_US`] fits in a `u32`.
     #[inline(never)]
-    pub(super) fn at_each<const N: usize>(
+    pub(super) fn sample_each_us<const N: usize>(
         &self,
         draws: &[u64; N],
-        sigmas: &mut Sigmas,
+        sigmas: &mut SigmaCache,
     ) -> [u32; N] {
-        // No delay is 0, so that marks one that no estimate has decided.
+        // No delay is 0, so 0 marks an entry that the fast approximation could not decide.
         let mut delays_us = [0; N];
         if let Delay::Exponential { mean_ms } = *self {
             for (us, draw) in delays_us.iter_mut().zip(draws) {
@@ -90,44 +91,42 @@ impl Delay {
         delays_us
     }
 
-    /// Whether the delay is the same at any slowness. Only a log-normal one with jitter is not.
+    /// Whether the delay is independent of a link's or disk's [slowness](super::jitter). Only a log-normal one with jitter is not.
     pub(super) fn is_steady(&self) -> bool {
         !matches!(self, Delay::LogNormal { median_ms, p99_over_p50 } if *median_ms > 0.0 && *p99_over_p50 > 1.0)
     }
 
     #[cfg(test)]
     pub(crate) fn at_slowness(&self, slowness: f64) -> u64 {
-        self.at_slowness_by(slowness, &mut Sigmas::default())
+        self.us_at_slowness(slowness, &mut SigmaCache::default())
     }
 
-    /// The delay at this [slowness](super::jitter), in microseconds. A steady
-    /// log-normal delay is always at its median.
-    pub(super) fn at_slowness_by(&self, slowness: f64, sigmas: &mut Sigmas) -> u64 {
+    /// Returns the delay at a [slowness](super::jitter), in microseconds. A steady log-normal delay is always at its median.
+    pub(super) fn us_at_slowness(&self, slowness: f64, sigmas: &mut SigmaCache) -> u64 {
         let ms = match self {
             Delay::LogNormal { median_ms, .. } if self.is_steady() => *median_ms,
             Delay::LogNormal {
                 median_ms,
                 p99_over_p50,
-            } => median_ms * libm::exp(sigmas.of(*p99_over_p50) * slowness),
+            } => median_ms * libm::exp(sigmas.get(*p99_over_p50) * slowness),
             other => other.quantile_ms(0.5, sigmas),
         };
-        whole_us(None, || ms)
+        round_to_us(None, || ms)
     }
 
-    /// The 99.9th percentile of the delay, in microseconds. For a mixture, the highest of its
-    /// parts.
+    /// Returns the 99.9th percentile, in microseconds. For a mixture, returns the highest among its parts.
     pub(crate) fn seldom_more_us(&self) -> u64 {
         match self {
             Delay::Mix(parts) => {
                 let parts = parts.iter().map(|(_, delay)| delay.seldom_more_us());
                 parts.max().unwrap_or(0)
             }
-            one => one.at(u64::MAX - u64::MAX / 1000),
+            _ => self.at(u64::MAX - u64::MAX / 1000),
         }
     }
 
     /// The delay at this quantile, in milliseconds. `uniform` must lie strictly between 0 and 1.
-    fn quantile_ms(&self, uniform: f64, sigmas: &mut Sigmas) -> f64 {
+    fn quantile_ms(&self, uniform: f64, sigmas: &mut SigmaCache) -> f64 {
         match self {
             Delay::Constant { ms } => *ms,
             Delay::Exponential { mean_ms } => -mean_ms * libm::log1p(-uniform),
@@ -138,20 +137,20 @@ impl Delay {
             Delay::LogNormal {
                 median_ms,
                 p99_over_p50,
-            } => median_ms * libm::exp(sigmas.of(*p99_over_p50) * standard_normal(uniform)),
+            } => median_ms * libm::exp(sigmas.get(*p99_over_p50) * normal_quantile(uniform)),
             Delay::Pareto { min_ms, alpha } => min_ms * libm::exp(-libm::log1p(-uniform) / alpha),
             Delay::Mix(parts) => {
                 let total: f64 = parts.iter().map(|(weight, _)| weight).sum();
-                let mut left = uniform * total;
+                let mut remainder = uniform * total;
                 for (weight, delay) in parts {
-                    if left < *weight {
+                    if remainder < *weight {
                         // Within this part's share, the remainder is uniform again.
                         return delay.quantile_ms(
-                            (left / weight).clamp(MIN_UNIFORM, 1.0 - MIN_UNIFORM),
+                            (remainder / weight).clamp(MIN_UNIFORM, 1.0 - MIN_UNIFORM),
                             sigmas,
                         );
                     }
-                    left -= weight;
+                    remainder -= weight;
                 }
                 // Only rounding errors lead here.
                 parts.last().map_or(0.0, |(_, delay)| {
@@ -162,23 +161,23 @@ impl Delay {
     }
 }
 
-/// A delay in whole microseconds. The exact one is computed only if the estimate can't decide.
+/// Rounds a delay to microseconds. Calls `exact_ms` only if the estimate is missing or can't be rounded safely.
 #[inline(always)]
-pub(super) fn whole_us(estimate_ms: Option<f64>, exact_ms: impl FnOnce() -> f64) -> u64 {
+pub(super) fn round_to_us(estimate_ms: Option<f64>, exact_ms: impl FnOnce() -> f64) -> u64 {
     let estimate_us = estimate_ms.and_then(|ms| estimate::rounded(ms * 1000.0));
     // A cast from float saturates, so even an absurd tail stays within the limit.
     let us = estimate_us.unwrap_or_else(|| (exact_ms() * 1000.0 + 0.5) as u32);
     u64::from(us).min(Delay::MAX_US)
 }
 
-/// The last results of [`Sigmas::of`]. A scenario seldom has more than two amounts of jitter.
+/// The last two `(p99_over_p50, sigma)` pairs that were computed. A scenario seldom has more than two amounts of jitter.
 #[derive(Clone, Copy, Debug, Default)]
-pub(crate) struct Sigmas([(f64, f64); 2]);
+pub(crate) struct SigmaCache([(f64, f64); 2]);
 
-impl Sigmas {
-    /// The standard deviation of the logarithm of a log-normal delay. The ratio must be above 1.
-    pub(super) fn of(&mut self, p99_over_p50: f64) -> f64 {
-        if let Some((_, sigma)) = self.0.iter().find(|(of, _)| *of == p99_over_p50) {
+impl SigmaCache {
+    /// Returns the standard deviation of the logarithm of a log-normal delay. The ratio must be above 1.
+    pub(super) fn get(&mut self, p99_over_p50: f64) -> f64 {
+        if let Some((_, sigma)) = self.0.iter().find(|(ratio, _)| *ratio == p99_over_p50) {
             return *sigma;
         }
         let sigma = libm::log(p99_over_p50) / Z99;
@@ -193,11 +192,11 @@ const Z99: f64 = 2.326_347_874_040_840_8;
 const MIN_UNIFORM: f64 = 1.0 / (1u64 << 53) as f64;
 
 /// The inverse of the standard normal distribution: Wichura, algorithm AS 241 (PPND16), 1988.
-pub(super) fn standard_normal(p: f64) -> f64 {
-    standard_normal_by(p, |c, x| c.iter().rev().fold(0.0, |sum, c| sum * x + c))
+pub(super) fn normal_quantile(p: f64) -> f64 {
+    normal_quantile_with(p, |c, x| c.iter().rev().fold(0.0, |sum, c| sum * x + c))
 }
 
-fn standard_normal_by(p: f64, polynomial: impl Fn(&[f64; 8], f64) -> f64) -> f64 {
+fn normal_quantile_with(p: f64, polynomial: impl Fn(&[f64; 8], f64) -> f64) -> f64 {
     let q = p - 0.5;
     if q.abs() <= 0.425 {
         let r = 0.180_625 - q * q;
@@ -213,6 +212,7 @@ fn standard_normal_by(p: f64, polynomial: impl Fn(&[f64; 8], f64) -> f64) -> f64
     if q < 0.0 { -z } else { z }
 }
 
+// The polynomial coefficients of AS 241, lowest degree first.
 const A: [f64; 8] = [
     3.387_132_872_796_366_5,
     1.331_416_678_917_843_8e2,
@@ -290,16 +290,17 @@ mod tests {
             };
             for draw in spread.clone().chain([u64::MAX]) {
                 let uniform = ((draw >> 11) as f64 + 0.5) / (1u64 << 53) as f64;
-                let exact =
-                    |delay: &Delay| exact_us(delay.quantile_ms(uniform, &mut Sigmas::default()));
+                let exact = |delay: &Delay| {
+                    exact_us(delay.quantile_ms(uniform, &mut SigmaCache::default()))
+                };
                 for delay in [&jittery, &Delay::Exponential { mean_ms: ms }] {
                     assert_eq!(delay.at(draw), exact(delay).max(1), "{delay:?} at {draw}");
                     let draws = [draw, !draw];
-                    let together = delay.at_each(&draws, &mut Sigmas::default());
+                    let together = delay.sample_each_us(&draws, &mut SigmaCache::default());
                     assert_eq!(together.map(u64::from), draws.map(|draw| delay.at(draw)));
                 }
                 assert_eq!(
-                    jittery.at_slowness(standard_normal(uniform)),
+                    jittery.at_slowness(normal_quantile(uniform)),
                     exact(&jittery)
                 );
             }
@@ -318,9 +319,9 @@ mod tests {
             (1e-10, -6.361_340_902_404_056),
         ] {
             assert!(
-                (standard_normal(p) - z).abs() < 1e-9,
+                (normal_quantile(p) - z).abs() < 1e-9,
                 "{p} gave {}",
-                standard_normal(p)
+                normal_quantile(p)
             );
         }
     }
@@ -331,7 +332,7 @@ mod tests {
             median_ms: 320.0,
             p99_over_p50: 4.0,
         };
-        let quantile_ms = |share| delay.quantile_ms(share, &mut Sigmas::default());
+        let quantile_ms = |share| delay.quantile_ms(share, &mut SigmaCache::default());
         assert!((quantile_ms(0.5) - 320.0).abs() < 1e-9);
         assert!((quantile_ms(0.99) - 1280.0).abs() < 1e-6);
     }

@@ -1,4 +1,6 @@
-//! Identifiers: small numbers inside the core, names at its edges.
+//! Identifiers, bit sets of them, and the values and versions that replicas store.
+//!
+//! The core refers to nodes, clients and keys by small numbers. Their names are in the scenario's `Names`.
 
 use serde::Serialize;
 
@@ -9,7 +11,7 @@ use serde::Serialize;
 pub struct NodeId(pub u8);
 
 impl NodeId {
-    /// Its bit in a set of nodes, such as the members of an in-sync set.
+    /// Returns this node's bit in a bit set of nodes, such as the members of an in-sync set.
     pub fn bit(self) -> u16 {
         1 << self.0
     }
@@ -30,12 +32,12 @@ pub struct KeyId(pub u8);
 #[cfg_attr(test, derive(serde::Deserialize))]
 pub struct PartitionId(pub u8);
 
-/// A region: a place, with nodes and clients in it. Systems without regions have one.
+/// A region, in which nodes and clients are located. Systems without regions have one.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[cfg_attr(test, derive(serde::Deserialize))]
 pub struct RegionId(pub u8);
 
-/// A write, numbered from 1 in the order of invocation: the number on its chip.
+/// A write, numbered from 1 in the order of invocation. Pictures label the write with this number.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[cfg_attr(test, derive(serde::Deserialize))]
 pub struct WriteId(pub u32);
@@ -49,7 +51,7 @@ pub struct WriteId(pub u32);
 pub struct OpId {
     /// The client.
     pub client: ClientId,
-    /// Its number among that client's operations, from 0.
+    /// The index among that client's operations.
     pub number: u32,
 }
 
@@ -58,7 +60,7 @@ impl OpId {
     pub const SCRIPTED: u32 = 1 << 24;
 }
 
-/// Where a message can come from or go to.
+/// A network endpoint: the sender or the receiver of a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[cfg_attr(test, derive(serde::Deserialize))]
 pub enum Place {
@@ -68,13 +70,13 @@ pub enum Place {
     Client(ClientId),
 }
 
-/// A set of places, as bits.
+/// A set of endpoints.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[cfg_attr(test, derive(serde::Deserialize))]
 pub struct Places {
-    /// Nodes.
+    /// One bit for each [`NodeId`].
     pub nodes: u16,
-    /// Clients.
+    /// One bit for each [`ClientId`].
     pub clients: u16,
 }
 
@@ -187,7 +189,7 @@ impl Value {
     /// How an application merges two siblings: the union of two sets, otherwise the greater value.
     pub(crate) fn merged_with(self, other: Value) -> Value {
         match (self, other) {
-            (Value::Set(one), Value::Set(other)) => Value::Set(one.union(other)),
+            (Value::Set(a), Value::Set(b)) => Value::Set(a.union(b)),
             _ => self.max(other),
         }
     }
@@ -254,7 +256,7 @@ pub enum Function {
 pub struct Position {
     /// The epoch of the leader that appended the entry, from 1; 0 stands before the first entry.
     pub epoch: u32,
-    /// The place in the log, from 1.
+    /// The index in the log, from 1.
     pub index: u32,
 }
 
@@ -283,7 +285,7 @@ impl Vector {
         self.0[usize::from(dot.node.0)] >= dot.counter
     }
 
-    /// Whether it covers all writes that the same node took before this one.
+    /// Whether the vector covers all earlier writes of the same node.
     pub(crate) fn covers_before(&self, dot: Dot) -> bool {
         let counter = dot.counter.saturating_sub(1);
         self.covers(Dot { counter, ..dot })
@@ -349,15 +351,15 @@ pub enum Version {
 impl Version {
     /// The counter of a timestamp that replicas do not compare.
     pub(crate) const BY_ARRIVAL: u32 = u32::MAX;
-    /// A revision with a hash has it in so many low bits of its count. No run has enough writes to count that far.
+    /// A revision with a hash stores it in this many low bits of `count`. No run has enough writes to count that far.
     pub(crate) const HASH_BITS: u32 = 16;
 
-    /// Whether its write replaces whatever a replica holds when it arrives: `last_to_arrive`.
+    /// Whether the write replaces whatever a replica holds when it arrives (`last_to_arrive`).
     pub fn wins_by_arrival(self) -> bool {
         matches!(self, Version::Stamp { counter, .. } if counter == Self::BY_ARRIVAL)
     }
 
-    /// Whether it was merged from several writes. Only then has a version seen its own dot.
+    /// Whether the version was merged from several writes. Only such a version has seen its own dot.
     pub(crate) fn is_merged(self) -> bool {
         matches!(self, Version::Dotted { dot, seen } if seen.covers(dot))
     }
@@ -408,7 +410,7 @@ impl Version {
         }
     }
 
-    /// Whether it supersedes the other version, and does not equal it.
+    /// Whether this version is strictly newer than `other`.
     pub fn supersedes(&self, other: &Version) -> bool {
         self != other && self.covers(other)
     }
@@ -416,11 +418,11 @@ impl Version {
 
 /// [`Version::covers`] for values that may never have been written. Every version covers a missing
 /// one.
-pub fn covers(one: Option<Version>, other: Option<Version>) -> bool {
-    match (one, other) {
+pub fn covers(version: Option<Version>, other: Option<Version>) -> bool {
+    match (version, other) {
         (_, None) => true,
         (None, Some(_)) => false,
-        (Some(one), Some(other)) => one.covers(&other),
+        (Some(version), Some(other)) => version.covers(&other),
     }
 }
 

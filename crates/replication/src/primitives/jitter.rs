@@ -1,92 +1,88 @@
-//! Jitter: the slowness of a link or a disk at a moment.
+//! Jitter: how slow a link or a disk is at a given time.
 //!
-//! Slowness depends on the place and the time, never on a single message. So two messages that are sent
-//! together over one link take equally long, and a slow spell lasts. It changes smoothly: if the delays of a
-//! link are short compared to [`LINK_CHANGES_US`], no message overtakes another. How long a message takes
-//! does not depend on what else is sent.
+//! "Slowness" is smooth noise. Time is cut into intervals of fixed length, each boundary gets an independent normal value, and
+//! values in between are interpolated. So at each moment, slowness is normally distributed with mean 0 and variance 1. A [`Delay`]
+//! turns it into microseconds, and so follows its own distribution exactly.
 //!
-//! At each moment, slowness is normally distributed with mean 0 and variance 1. A [`Delay`] turns it into
-//! microseconds, so each delay follows its own distribution exactly. A slower link or more jitter has its
-//! fast and slow spells at the same times.
+//! Slowness depends only on the link or disk and on the time, never on what is sent. Two messages that are sent together over one
+//! link take equally long, and a slow phase lasts. If a link's delays are short compared to [`LINK_CHANGES_US`], no message
+//! overtakes another. With a longer median or more jitter, the fast and slow phases stay at the same times.
 
-use super::delay::{Delay, standard_normal, whole_us};
+use super::delay::{Delay, normal_quantile, round_to_us};
 use super::estimate;
-use super::rng::{DrawAddress, Rng};
+use super::rng::{DrawAddress, NoiseInterval, Rng};
 use super::time::SimTime;
 
-/// How long a link keeps its speed, in microseconds, roughly.
+/// The length of a link's noise intervals: roughly how long it keeps its speed.
 pub const LINK_CHANGES_US: u64 = 5_000_000;
-/// How long a disk keeps its speed, in microseconds, roughly.
+/// The length of a disk's noise intervals: roughly how long it keeps its speed.
 pub(crate) const DISK_CHANGES_US: u64 = 100_000;
 
-/// The spell that was last asked for at a place. This is derived data, like the cache of [`Rng`].
-#[derive(Clone, Copy, Debug)]
-pub(super) struct Spell {
-    seed: u64,
-    address: DrawAddress,
-    /// The slowness at the beginning and at the end of this spell.
-    ends: [f64; 2],
-}
-
-/// Something that comes now and then and lasts for a while.
+/// The timing of a recurring episode ("spell"), such as a lag spike.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Spells {
-    /// How long it lasts, in microseconds.
+    /// The duration of one spell.
     pub lasts_us: u64,
-    /// How often it comes on average, in microseconds. Not less than `lasts_us`.
+    /// The mean time between the starts of spells. Not less than `lasts_us`.
     pub every_us: u64,
 }
 
 /// A power of two, close to the number of links in a busy run.
-const CACHED_SPELLS: usize = 128;
+const CACHED_INTERVALS: usize = 128;
 
 impl Rng {
-    /// The slowness at a place, where each spell lasts `changes_us`.
+    /// Returns the slowness of `source`, a link or a disk, at a time.
     #[cfg_attr(not(any(feature = "parts", debug_assertions)), inline(always))]
-    pub(crate) fn slowness(&mut self, place: DrawAddress, at: SimTime, changes_us: u64) -> f64 {
-        let number = (at.0 / changes_us) as u32;
-        let [from, to] = self.spell(place.numbered(number));
-        let way = (at.0 % changes_us) as f64 / changes_us as f64;
+    pub(crate) fn slowness(&mut self, source: DrawAddress, at: SimTime, interval_us: u64) -> f64 {
+        let [from, to] = self.interval_ends(source.numbered((at.0 / interval_us) as u32));
+        let progress = (at.0 % interval_us) as f64 / interval_us as f64;
         // Interpolates between two independent values, scaled so that the variance is always 1.
-        let (one, other) = (1.0 - way, way);
-        (from * one + to * other) / (one * one + other * other).sqrt()
+        let (from_weight, to_weight) = (1.0 - progress, progress);
+        let norm = (from_weight * from_weight + to_weight * to_weight).sqrt();
+        (from * from_weight + to * to_weight) / norm
     }
 
-    /// How long something with this delay takes at the slowness of a place, in microseconds.
+    /// Samples `delay` at the current slowness of `source`.
     #[cfg_attr(not(any(feature = "parts", debug_assertions)), inline(always))]
     pub(crate) fn delay_us(
         &mut self,
         delay: &Delay,
-        place: DrawAddress,
+        source: DrawAddress,
         at: SimTime,
-        changes_us: u64,
+        interval_us: u64,
     ) -> u64 {
-        if estimate::IS_USED
-            && let Some(us) = self.estimate_us(delay, place, at, changes_us)
+        if estimate::ENABLED
+            && let Some(us) = self.estimate_us(delay, source, at, interval_us)
         {
             return us;
         }
-        self.exact_us(delay, place, at, changes_us)
+        self.exact_us(delay, source, at, interval_us)
     }
 
     #[cfg_attr(not(feature = "parts"), inline(never))]
-    fn exact_us(&mut self, delay: &Delay, place: DrawAddress, at: SimTime, changes_us: u64) -> u64 {
+    fn exact_us(
+        &mut self,
+        delay: &Delay,
+        source: DrawAddress,
+        at: SimTime,
+        interval_us: u64,
+    ) -> u64 {
         let slowness = if delay.is_steady() {
             0.0
         } else {
-            self.slowness(place, at, changes_us)
+            self.slowness(source, at, interval_us)
         };
-        delay.at_slowness_by(slowness, &mut self.sigmas)
+        delay.us_at_slowness(slowness, &mut self.sigmas)
     }
 
-    /// The same delay, if an [`estimate`] can decide.
+    /// Fast path of [`Rng::delay_us`]. Returns `None` if an [`estimate`] can't decide the result.
     #[inline(always)]
     fn estimate_us(
         &mut self,
         delay: &Delay,
-        place: DrawAddress,
+        source: DrawAddress,
         at: SimTime,
-        changes_us: u64,
+        interval_us: u64,
     ) -> Option<u64> {
         let Delay::LogNormal {
             median_ms,
@@ -96,61 +92,63 @@ impl Rng {
             return None;
         };
         if delay.is_steady() {
-            return Some(whole_us(None, || median_ms));
+            return Some(round_to_us(None, || median_ms));
         }
-        let [from, to] = self.spell(place.numbered((at.0 / changes_us) as u32));
-        // As in `slowness`, but so that no division waits for another, or for the root.
-        let past_us = at.0 % changes_us;
-        let (one, other) = ((changes_us - past_us) as f64, past_us as f64);
-        let square = one * one + other * other;
-        let sum = self.sigmas.of(p99_over_p50) * (from * one + to * other);
-        let us = median_ms * 1000.0 * estimate::exp(sum / square * square.sqrt())?;
+        let [from, to] = self.interval_ends(source.numbered((at.0 / interval_us) as u32));
+        // The formula of `slowness`, rearranged so that no division depends on another one or on the square root.
+        let elapsed_us = at.0 % interval_us;
+        let (from_weight, to_weight) = ((interval_us - elapsed_us) as f64, elapsed_us as f64);
+        let norm_squared = from_weight * from_weight + to_weight * to_weight;
+        let sum = self.sigmas.get(p99_over_p50) * (from * from_weight + to * to_weight);
+        let us = median_ms * 1000.0 * estimate::exp(sum / norm_squared * norm_squared.sqrt())?;
         estimate::rounded(us).map(|us| u64::from(us).min(Delay::MAX_US))
     }
 
-    /// How long a spell at this place still goes on, in microseconds; 0 if there is none now.
-    pub(crate) fn left_us(&mut self, place: DrawAddress, at: SimTime, spells: Spells) -> u64 {
+    /// Returns the remaining time of the current spell of `source`, or 0 if there is none.
+    pub(crate) fn left_us(&mut self, source: DrawAddress, at: SimTime, spells: Spells) -> u64 {
         let Spells { lasts_us, every_us } = spells;
-        // One begins in each period, at any moment in it. So the last one may have begun in the period before.
+        // One spell begins at a random moment in each period, so the current one may have begun in the previous period.
+        // Time is shifted by a period, so that there always is a previous one.
         let now = at.0 + every_us;
         let period = now / every_us;
-        let left = |rng: &mut Self, period: u64| {
-            let draw = rng.draw(place.numbered(period as u32));
+        let remaining_us = |rng: &mut Self, period: u64| {
+            let draw = rng.draw(source.numbered(period as u32));
             // The draw as a fraction of 2^64, times the length of the period.
-            let after_us = (u128::from(draw.size) * u128::from(every_us)) >> 64;
-            let begins = period * every_us + after_us as u64;
-            if begins <= now {
-                (begins + lasts_us).saturating_sub(now)
+            let offset_us = (u128::from(draw.size) * u128::from(every_us)) >> 64;
+            let start_us = period * every_us + offset_us as u64;
+            if start_us <= now {
+                (start_us + lasts_us).saturating_sub(now)
             } else {
                 0
             }
         };
-        left(self, period).max(left(self, period - 1))
+        remaining_us(self, period).max(remaining_us(self, period - 1))
     }
 
+    /// Returns the slowness at the start and at the end of an interval, from the cache if possible.
     #[cfg_attr(not(any(feature = "parts", debug_assertions)), inline(always))]
-    fn spell(&mut self, address: DrawAddress) -> [f64; 2] {
-        let slot = address.slot(CACHED_SPELLS);
-        if let Some(Some(spell)) = self.spells.get(slot)
-            && (spell.seed, spell.address) == (self.seed, address)
+    fn interval_ends(&mut self, address: DrawAddress) -> [f64; 2] {
+        let slot = address.slot(CACHED_INTERVALS);
+        if let Some(Some(cached)) = self.spells.get(slot)
+            && (cached.seed, cached.address) == (self.seed, address)
         {
-            return spell.ends;
+            return cached.ends;
         }
-        self.begin_spell(slot, address)
+        self.compute_interval_ends(slot, address)
     }
 
     #[inline(never)]
-    fn begin_spell(&mut self, slot: usize, address: DrawAddress) -> [f64; 2] {
+    fn compute_interval_ends(&mut self, slot: usize, address: DrawAddress) -> [f64; 2] {
         let ends = [address, address.next()].map(|address| {
             let draw = self.draw(address);
             // The centre of its cell, so that it is never 0 or 1.
-            standard_normal(draw.uniform() + 0.5 / (1u64 << 53) as f64)
+            normal_quantile(draw.uniform() + 0.5 / (1u64 << 53) as f64)
         });
         if self.spells.is_empty() {
-            self.spells = vec![None; CACHED_SPELLS];
+            self.spells = vec![None; CACHED_INTERVALS];
         }
         let seed = self.seed;
-        self.spells[slot] = Some(Spell {
+        self.spells[slot] = Some(NoiseInterval {
             seed,
             address,
             ends,
@@ -218,9 +216,9 @@ mod tests {
             lasts_us: 3_000_000,
             every_us: 20_000_000,
         };
-        let place = DrawAddress::spikes(NodeId(0), NodeId(1), PartitionId(0));
+        let source = DrawAddress::spikes(NodeId(0), NodeId(1), PartitionId(0));
         let mut rng = Rng::new(3);
-        let mut left = |at_ms: u64| rng.left_us(place, SimTime(at_ms * 1_000), spells) / 1_000;
+        let mut left = |at_ms: u64| rng.left_us(source, SimTime(at_ms * 1_000), spells) / 1_000;
         let (mut begun, mut within, mut before) = (0, 0, left(0));
         for at_ms in (100..20_000_000).step_by(100) {
             let now = left(at_ms);
@@ -246,9 +244,9 @@ mod tests {
             lasts_us: 2_000_000,
             every_us: 20_000_000,
         };
-        let place = DrawAddress::spikes(NodeId(0), NodeId(1), PartitionId(0));
+        let source = DrawAddress::spikes(NodeId(0), NodeId(1), PartitionId(0));
         for at_us in [0, 1_000, 10_000_000, 19_999_999, 20_000_000] {
-            let is_one = |seed: &u64| Rng::new(*seed).left_us(place, SimTime(at_us), spells) > 0;
+            let is_one = |seed: &u64| Rng::new(*seed).left_us(source, SimTime(at_us), spells) > 0;
             let within = (0..20_000).filter(is_one).count();
             assert!((1_870..=2_130).contains(&within), "{within} at {at_us} µs");
         }

@@ -1,38 +1,39 @@
-//! Draws for messages to come. A processor computes several side by side, which is faster than one after the other.
+//! Computes message delays ahead of time in batches, because SIMD makes several draws cheaper than one after the other.
 //!
-//! The runs of a survey often begin with the same messages, so those are drawn for the next seeds. Later in a run, the
-//! same streams go on, so their next draws are made. Either way, the delays are those of single draws.
+//! The runs of a survey (one scenario under consecutive seeds) often begin with the same messages, so their delays are drawn for
+//! the next seeds at once. Later in a run, the same RNG streams continue, so their next blocks are computed at once. Either way,
+//! the delays equal those of single draws.
 
 use super::chacha::{self, BLOCKS, LANES};
 use super::delay::Delay;
 use super::rng::{DRAWS_PER_BLOCK, DrawAddress, Rng};
 
-/// How many messages are kept: a power of two.
-const MESSAGES: usize = 256;
-/// The same for streams.
-const STREAMS: usize = 2048;
+// The sizes of the two direct-mapped caches. Both must be powers of two.
+const MESSAGE_SLOTS: usize = 256;
+const STREAM_SLOTS: usize = 2048;
 
-/// What was drawn ahead. An address must always come with the same distribution.
+/// The caches of draws made ahead. An address must always be used with the same distribution.
 #[derive(Debug)]
 pub(crate) struct Lookahead {
-    messages: [Option<Drawn>; MESSAGES],
+    messages: [Option<SeedBatch>; MESSAGE_SLOTS],
     /// Empty until a run is long enough to need it.
-    streams: Vec<Stretch>,
+    streams: Vec<StreamBatch>,
 }
 
-/// Some blocks of a stream.
+/// [`BLOCKS`] consecutive ChaCha blocks of one stream.
 #[derive(Clone, Copy, Debug, Default)]
-struct Stretch {
+struct StreamBatch {
     seed: u64,
     stream: u64,
     /// `None` until the stream is used a second time.
     first_block: Option<u32>,
+    /// The low and the high half of each draw's `size`, as `[row][low, high][block]`.
     rows: [[[u32; BLOCKS]; 2]; 4],
 }
 
 /// The delays of one message, under `seeds` seeds from `first_seed` on.
 #[derive(Clone, Copy, Debug)]
-struct Drawn {
+struct SeedBatch {
     address: DrawAddress,
     first_seed: u64,
     seeds: u64,
@@ -42,40 +43,41 @@ struct Drawn {
 impl Lookahead {
     pub fn new() -> Box<Self> {
         Box::new(Lookahead {
-            messages: [None; MESSAGES],
+            messages: [None; MESSAGE_SLOTS],
             streams: Vec::new(),
         })
     }
 
-    /// The delay at the draw with this address, in microseconds. It looks ahead in the address's stream.
+    /// Samples `delay` at `address`, and computes the next draws of the same stream too.
     #[inline(never)]
     pub fn along_stream_us(&mut self, rng: &mut Rng, address: DrawAddress, delay: &Delay) -> u64 {
-        delay.at_by(self.size(rng, address), &mut rng.sigmas)
+        delay.at_by(self.draw_size(rng, address), &mut rng.sigmas)
     }
 
-    fn size(&mut self, rng: &Rng, address: DrawAddress) -> u64 {
+    /// Returns the same value as `rng.draw(address).size`.
+    fn draw_size(&mut self, rng: &Rng, address: DrawAddress) -> u64 {
         if self.streams.is_empty() {
-            self.streams = vec![Stretch::default(); STREAMS];
+            self.streams = vec![StreamBatch::default(); STREAM_SLOTS];
         }
         let (seed, stream, block) = (rng.seed, address.stream, address.number / DRAWS_PER_BLOCK);
-        let kept = &mut self.streams[address.slot(STREAMS)];
-        if (kept.seed, kept.stream) != (seed, stream) {
-            (kept.seed, kept.stream, kept.first_block) = (seed, stream, None);
+        let slot = &mut self.streams[address.slot(STREAM_SLOTS)];
+        if (slot.seed, slot.stream) != (seed, stream) {
+            (slot.seed, slot.stream, slot.first_block) = (seed, stream, None);
             return rng.draw_once(address).size;
         }
-        let lane = kept
+        let lane = slot
             .first_block
             .map(|first| block.wrapping_sub(first) as usize);
         let lane = lane.filter(|lane| *lane < BLOCKS).unwrap_or_else(|| {
-            kept.first_block = Some(block);
-            kept.rows = chacha::ends_of_blocks(seed, stream, block);
+            slot.first_block = Some(block);
+            slot.rows = chacha::size_words_across_blocks(seed, stream, block);
             0
         });
-        let [low, high] = &kept.rows[(address.number % DRAWS_PER_BLOCK) as usize];
+        let [low, high] = &slot.rows[(address.number % DRAWS_PER_BLOCK) as usize];
         u64::from(high[lane]) << 32 | u64::from(low[lane])
     }
 
-    /// The same delay. It looks ahead to the next seeds.
+    /// Samples `delay` at `address`, and computes it for the next seeds too.
     #[inline(always)]
     pub fn across_seeds_us<'a>(
         &mut self,
@@ -83,42 +85,42 @@ impl Lookahead {
         address: DrawAddress,
         delay: impl FnOnce() -> &'a Delay,
     ) -> u64 {
-        let kept = &mut self.messages[address.own_slot(MESSAGES)];
-        let mut is_usual = false;
-        if let Some(drawn) = kept.as_ref().filter(|drawn| drawn.address == address) {
-            let lane = rng.seed.wrapping_sub(drawn.first_seed);
-            if lane < drawn.seeds {
-                return drawn.delays_us[lane as usize].into();
+        let slot = &mut self.messages[address.draw_slot(MESSAGE_SLOTS)];
+        let mut is_recurring = false;
+        if let Some(batch) = slot.as_ref().filter(|batch| batch.address == address) {
+            let lane = rng.seed.wrapping_sub(batch.first_seed);
+            if lane < batch.seeds {
+                return batch.delays_us[lane as usize].into();
             }
-            is_usual = lane == drawn.seeds;
+            is_recurring = lane == batch.seeds;
         }
-        draw(kept, rng, address, delay(), is_usual)
+        refill_slot(slot, rng, address, delay(), is_recurring)
     }
 }
 
-/// Draws for the seeds to come only if the message is usual: the seed before this one had a delay for it, too.
+/// Handles a cache miss. Draws for the next seeds only if the message is recurring: the previous seed needed its delay too.
 #[inline(never)]
-fn draw(
-    kept: &mut Option<Drawn>,
+fn refill_slot(
+    slot: &mut Option<SeedBatch>,
     rng: &mut Rng,
     address: DrawAddress,
     delay: &Delay,
-    is_usual: bool,
+    is_recurring: bool,
 ) -> u64 {
-    let (seeds, delays_us) = if is_usual {
-        let sizes = rng.sizes_ahead(address);
-        (LANES as u64, delay.at_each(&sizes, &mut rng.sigmas))
+    let (seeds, delays_us) = if is_recurring {
+        let sizes = rng.sizes_across_seeds(address);
+        (LANES as u64, delay.sample_each_us(&sizes, &mut rng.sigmas))
     } else {
-        let [delay_us] = delay.at_each(&[rng.draw_once(address).size], &mut rng.sigmas);
+        let [delay_us] = delay.sample_each_us(&[rng.draw_once(address).size], &mut rng.sigmas);
         (1, [delay_us; LANES])
     };
-    let drawn = kept.insert(Drawn {
+    let batch = slot.insert(SeedBatch {
         address,
         first_seed: rng.seed,
         seeds,
         delays_us,
     });
-    drawn.delays_us[0].into()
+    batch.delays_us[0].into()
 }
 
 #[cfg(test)]

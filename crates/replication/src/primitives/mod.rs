@@ -1,4 +1,4 @@
-//! The foundation of all other modules: names and numbers, time, random draws, and delays.
+//! The foundation of all other modules: identifiers, time, random numbers, delay distributions and small collections.
 
 mod chacha;
 pub mod delay;

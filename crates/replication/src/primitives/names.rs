@@ -1,8 +1,10 @@
-//! Names that scenario files, records and the page share: the kinds of messages.
+//! The kinds of messages, and their names in scenario files. Scenarios, trace records and the web app share them.
+//!
+//! In leaderless systems, a "copy" is a replica that holds the key, and W, A, R and S name the four legs of a write and a read.
 
 use serde::Serialize;
 
-/// The kind of a message, which decides its shape on the stage.
+/// The kind of a message, which also decides how it is drawn.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[cfg_attr(test, derive(serde::Deserialize))]
 pub enum MessageKind {
@@ -143,7 +145,7 @@ impl MessageKind {
         ("certified", MessageKind::Certified),
     ];
 
-    /// Its name in scenarios.
+    /// Returns the kind's name in scenario files.
     pub fn name(self) -> &'static str {
         let mut named = MessageKind::NAMED.iter();
         named

@@ -1,8 +1,7 @@
-//! A map that is one list, sorted by key. Also a sort function that all types of items share.
+//! A map stored as a sorted `Vec`, and a sort function whose code is shared by all item types.
 //!
-//! Nearly all maps here are small, or get their keys in order, and then a list is faster. It also keeps the
-//! program small: the compiler makes a new copy of the standard map and sort for each type, at kilobytes
-//! each, but these take only hundreds of bytes.
+//! Nearly all maps here are small, or get their keys in order, and then a `Vec` is faster. It also keeps the binary small: the
+//! standard map and sort are monomorphised for each type at kilobytes each, while these take only hundreds of bytes.
 
 use std::cmp::Ordering;
 
@@ -15,40 +14,40 @@ pub struct Ordered<K, V>(Vec<(K, V)>);
 impl<K: Copy + Ord, V> Ordered<K, V> {
     /// The value of a key.
     pub fn get(&self, key: K) -> Option<&V> {
-        self.place(key).ok().map(|place| &self.0[place].1)
+        self.search(key).ok().map(|index| &self.0[index].1)
     }
 
-    /// The value of a key, to change it.
+    /// Returns the value of a key for modification.
     pub fn get_mut(&mut self, key: K) -> Option<&mut V> {
-        self.place(key).ok().map(|place| &mut self.0[place].1)
+        self.search(key).ok().map(|index| &mut self.0[index].1)
     }
 
     /// Whether there is such a key.
     pub fn contains(&self, key: K) -> bool {
-        self.place(key).is_ok()
+        self.search(key).is_ok()
     }
 
     /// Sets a key's value, whether it has one or not.
     pub fn insert(&mut self, key: K, value: V) {
-        match self.place(key) {
-            Ok(place) => self.0[place].1 = value,
-            Err(place) => self.0.insert(place, (key, value)),
+        match self.search(key) {
+            Ok(index) => self.0[index].1 = value,
+            Err(index) => self.0.insert(index, (key, value)),
         }
     }
 
-    /// The value of a key. If the key has none, it gets this value first.
+    /// Returns the value of a key, after inserting `value` if the key is missing.
     pub fn or_insert(&mut self, key: K, value: V) -> &mut V {
-        let place = self.place(key).unwrap_or_else(|place| {
-            self.0.insert(place, (key, value));
-            place
+        let index = self.search(key).unwrap_or_else(|index| {
+            self.0.insert(index, (key, value));
+            index
         });
-        &mut self.0[place].1
+        &mut self.0[index].1
     }
 
     /// Removes a key.
     pub fn remove(&mut self, key: K) -> Option<V> {
-        let place = self.place(key).ok()?;
-        Some(self.0.remove(place).1)
+        let index = self.search(key).ok()?;
+        Some(self.0.remove(index).1)
     }
 
     /// Removes all keys.
@@ -78,20 +77,20 @@ impl<K: Copy + Ord, V> Ordered<K, V> {
 
     /// The index of a key, or the one at which it would be inserted.
     #[cfg_attr(not(any(feature = "parts", debug_assertions)), inline(always))]
-    fn place(&self, key: K) -> Result<usize, usize> {
-        let search = || self.0.binary_search_by(|(other, _)| other.cmp(&key));
-        // Each type of map has its own copy of the shortcuts, and the page has no room for them.
+    fn search(&self, key: K) -> Result<usize, usize> {
+        let binary_search = || self.0.binary_search_by(|(other, _)| other.cmp(&key));
+        // The fast paths below are compiled once for each map type, which is too much code for the web build (feature `parts`).
         if cfg!(feature = "parts") {
-            return search();
+            return binary_search();
         }
         // In a short list, testing for equality is quicker than ordering.
         if self.0.len() <= 4
-            && let Some(place) = self.0.iter().position(|(other, _)| *other == key)
+            && let Some(index) = self.0.iter().position(|(other, _)| *other == key)
         {
-            return Ok(place);
+            return Ok(index);
         }
         match self.0.last().map(|(last, _)| last.cmp(&key)) {
-            Some(Ordering::Greater) => search(),
+            Some(Ordering::Greater) => binary_search(),
             Some(Ordering::Equal) => Ok(self.0.len() - 1),
             _ => Err(self.0.len()),
         }
@@ -109,17 +108,17 @@ pub fn sort_by_key<T>(items: &mut Vec<T>, key: impl Fn(&T) -> (u64, u64)) {
     let keys = items
         .iter()
         .enumerate()
-        .map(|(place, item)| (key(item), place));
+        .map(|(index, item)| (key(item), index));
     let order = sorted(keys.collect());
     let mut unsorted: Vec<Option<T>> = items.drain(..).map(Some).collect();
     items.extend(
         order
             .into_iter()
-            .filter_map(|(_, place)| unsorted[place].take()),
+            .filter_map(|(_, index)| unsorted[index].take()),
     );
 }
 
-/// Separate, so that it is compiled only once, not for each type of items.
+/// Not generic, so that the sort is compiled only once.
 fn sorted(mut order: Vec<((u64, u64), usize)>) -> Vec<((u64, u64), usize)> {
     order.sort_unstable();
     order

@@ -1,13 +1,14 @@
-//! The list of all promises, and the type that names one of them.
+//! The list of all promises (the consistency guarantees that a run checks), and the enum [`Promise`] that is generated from it.
 
 use serde::{Deserialize, Serialize};
 
-/// Calls a macro with all promises, in the order of the screen. A new promise goes at the end.
+/// Passes the list of all promises, in display order, to the macro `$callback`. A new promise goes at the end.
 ///
-/// Each line has the promise's name in files, which is also its module in `promise/monitors`, and its monitor.
+/// Each line has the promise's name in files, which is also its module in `promise/monitors`, and the name of its monitor and
+/// variant.
 macro_rules! with_promises {
-    ($then:ident) => {
-        $then! {
+    ($callback:ident) => {
+        $callback! {
             read_your_writes: ReadYourWrites,
             monotonic_reads: MonotonicReads,
             monotonic_writes: MonotonicWrites,
@@ -44,7 +45,7 @@ macro_rules! promise_enum {
         const NAMES: &[&str] = &[$(stringify!($name),)*];
 
         impl Promise {
-            /// All promises, in the order of the screen.
+            /// All promises, in display order.
             pub const ALL: [Promise; Promise::COUNT] = [$(Promise::$Monitor,)*];
         }
     };
@@ -63,12 +64,12 @@ impl Promise {
         Promise::ALL.into_iter()
     }
 
-    /// Its index in [`Promise::ALL`].
+    /// Returns the index in [`Promise::ALL`].
     pub const fn number(self) -> usize {
         self as usize
     }
 
-    /// Its name in files.
+    /// Returns the name used in scenario files.
     pub fn name(self) -> &'static str {
         NAMES[self.number()]
     }

@@ -1,23 +1,21 @@
-//! Random numbers with addresses: each draw depends only on the seed and on its purpose.
+//! A counter-based random number generator: each draw depends only on the seed and on an address that encodes its purpose.
 //!
-//! It does not depend on how many draws came before. So if one setting changes, or one more message
-//! is sent, all other draws stay the same. This lets us compare two configurations with the same
-//! random draws.
+//! A draw does not depend on how many came before. So if one setting changes, or one more message is sent, all other draws stay the
+//! same, and two configurations can be compared under the same random numbers.
 
 use super::chacha;
-use super::delay::Sigmas;
-use super::jitter::Spell;
+use super::delay::SigmaCache;
 use crate::primitives::ids::{ClientId, NodeId, OpId, PartitionId, Place};
 use crate::primitives::names::MessageKind;
 
-/// What a draw is for.
+/// Identifies a draw: a ChaCha stream, which encodes the purpose and the participants, and an index in that stream.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct DrawAddress {
     pub(super) stream: u64,
     pub(super) number: u32,
 }
 
-// The fields of a stream's number, from its highest byte down. If one of these constants changes, saved runs change.
+// The bit fields of `DrawAddress::stream`, from its highest byte down. If one of these constants changes, saved runs change.
 const PURPOSE_SHIFT: u32 = 56;
 const FROM_SHIFT: u32 = 48;
 const TO_SHIFT: u32 = 40;
@@ -25,7 +23,7 @@ const ORIGIN_SHIFT: u32 = 32;
 const PARTITION_SHIFT: u32 = 24;
 const ATTEMPT_MASK: u32 = (1 << PARTITION_SHIFT) - 1;
 
-// The purposes. That of a message is its kind, which is below all of these.
+// Values of the purpose byte. A message uses its `MessageKind`, which is below all of these.
 /// The first of the purposes of a [`ClientChoice`].
 const CHOICE: u64 = 0x80;
 const RANDOM_FAULT: u64 = 0xf9;
@@ -36,11 +34,11 @@ const LINK: u64 = 0xfd;
 const EVALUATION: u64 = 0xfe;
 const ELECTION: u64 = 0xff;
 
-/// In the byte of a place, this bit tells a client from a node.
+/// In the byte that encodes an endpoint, this bit distinguishes a client from a node.
 const IS_CLIENT: u64 = 0x80;
 
 impl DrawAddress {
-    /// The same stream, at another number.
+    /// Returns the address with another index in the same stream.
     pub(super) fn numbered(self, number: u32) -> Self {
         DrawAddress { number, ..self }
     }
@@ -56,8 +54,8 @@ impl DrawAddress {
         (self.stream.wrapping_mul(0x9e37_79b9_7f4a_7c15) >> (64 - entries.ilog2())) as usize
     }
 
-    /// The same for a cache of single draws.
-    pub(super) fn own_slot(self, entries: usize) -> usize {
+    /// Like [`DrawAddress::slot`], for a cache of single draws instead of streams.
+    pub(super) fn draw_slot(self, entries: usize) -> usize {
         let stream = self.stream ^ u64::from(self.number);
         DrawAddress { stream, ..self }.slot(entries)
     }
@@ -107,7 +105,7 @@ impl DrawAddress {
         DrawAddress { stream, number: 0 }
     }
 
-    /// When the lag of a stream is longer than usual.
+    /// When a replication stream has lag spikes.
     pub(crate) fn spikes(from: NodeId, to: NodeId, partition: PartitionId) -> Self {
         let stream = SPIKES << PURPOSE_SHIFT
             | u64::from(from.0) << FROM_SHIFT
@@ -158,9 +156,9 @@ fn place_code(place: Place) -> u64 {
 /// What a message is about. This tells it apart from others of its kind on its link.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Topic {
-    /// The client whose operation it serves, or one of the constants here.
+    /// The client whose operation the message serves, or [`Topic::PROTOCOL`] or [`Topic::NO_OP`].
     pub origin: u8,
-    /// The operation's number, or a count of the sender's.
+    /// The operation's number, or a counter of the sender.
     pub number: u32,
     /// The partition of the log.
     pub partition: PartitionId,
@@ -228,9 +226,9 @@ pub struct Draw {
 }
 
 impl Draw {
-    /// One of the draws in a block.
+    /// Extracts one draw from a block.
     #[inline]
-    fn of(words: &Words, row: u32) -> Self {
+    fn from_row(words: &Words, row: u32) -> Self {
         let [which, oddity, low, high] = [0, 1, 2, 3].map(|column| words[column][row as usize]);
         Draw {
             which,
@@ -239,10 +237,10 @@ impl Draw {
         }
     }
 
-    /// An index below `of`, which must be at least 1.
-    pub(crate) fn pick(self, of: usize) -> usize {
-        // The draw as a fraction of 2^32, times `of`.
-        ((u64::from(self.which) * of as u64) >> 32) as usize
+    /// Returns an index below `count`, which must be at least 1.
+    pub(crate) fn pick(self, count: usize) -> usize {
+        // The draw as a fraction of 2^32, times `count`.
+        ((u64::from(self.which) * count as u64) >> 32) as usize
     }
 
     /// Uniform in 0..1.
@@ -256,10 +254,19 @@ pub struct Rng {
     pub(super) seed: u64,
     /// Blocks already computed. This is derived data, not part of a world's state.
     cache: Vec<Block>,
-    /// The spells that were last asked for. This is derived data, too.
-    pub(super) spells: Vec<Option<Spell>>,
-    /// And so is this.
-    pub(crate) sigmas: Sigmas,
+    /// The noise intervals that [jitter](super::jitter) last asked for. Also derived data.
+    pub(super) spells: Vec<Option<NoiseInterval>>,
+    /// Also derived data.
+    pub(crate) sigmas: SigmaCache,
+}
+
+/// One cached interval of a link's or disk's [jitter](super::jitter).
+#[derive(Clone, Copy, Debug)]
+pub(super) struct NoiseInterval {
+    pub seed: u64,
+    pub address: DrawAddress,
+    /// The slowness at the start and at the end.
+    pub ends: [f64; 2],
 }
 
 #[derive(Clone, Copy)]
@@ -285,7 +292,7 @@ impl Rng {
             seed,
             cache: Vec::new(),
             spells: Vec::new(),
-            sigmas: Sigmas::default(),
+            sigmas: SigmaCache::default(),
         }
     }
 
@@ -299,37 +306,34 @@ impl Rng {
     // the lookup.
     #[inline]
     pub fn draw(&mut self, address: DrawAddress) -> Draw {
-        let (number, offset) = (
-            address.number / DRAWS_PER_BLOCK,
-            address.number % DRAWS_PER_BLOCK,
-        );
+        let number = address.number / DRAWS_PER_BLOCK;
         let slot = address.slot(CACHED_BLOCKS);
         let wanted = (self.seed, address.stream, number);
         let block = match self.cache.get(slot) {
             Some(block) if (block.seed, block.stream, block.number) == wanted => block,
             _ => self.compute(slot, address.stream, number),
         };
-        Draw::of(&block.words, offset)
+        Draw::from_row(&block.words, address.number % DRAWS_PER_BLOCK)
     }
 
-    /// The same draw, for a stream whose next draw is seldom needed. It would only push others out of the cache.
+    /// Like [`Rng::draw`], but bypasses the cache. For a stream whose next draw is seldom needed, and would only evict others.
     #[inline]
     pub(crate) fn draw_once(&self, address: DrawAddress) -> Draw {
         let number = address.number / DRAWS_PER_BLOCK;
         let words = chacha::block(self.seed, address.stream, number.into());
-        Draw::of(&words, address.number % DRAWS_PER_BLOCK)
+        Draw::from_row(&words, address.number % DRAWS_PER_BLOCK)
     }
 
     /// The [`Draw::size`] at an address, under this seed and the next ones.
-    pub(super) fn sizes_ahead(&self, address: DrawAddress) -> [u64; chacha::LANES] {
+    pub(super) fn sizes_across_seeds(&self, address: DrawAddress) -> [u64; chacha::LANES] {
         let number = address.number / DRAWS_PER_BLOCK;
-        let ends = match address.number % DRAWS_PER_BLOCK {
-            0 => chacha::ends_of_row::<0>,
-            1 => chacha::ends_of_row::<1>,
-            2 => chacha::ends_of_row::<2>,
-            _ => chacha::ends_of_row::<3>,
+        let size_words = match address.number % DRAWS_PER_BLOCK {
+            0 => chacha::size_words_across_seeds::<0>,
+            1 => chacha::size_words_across_seeds::<1>,
+            2 => chacha::size_words_across_seeds::<2>,
+            _ => chacha::size_words_across_seeds::<3>,
         };
-        let [low, high] = ends(self.seed, address.stream, number.into());
+        let [low, high] = size_words(self.seed, address.stream, number.into());
         std::array::from_fn(|lane| u64::from(high[lane]) << 32 | u64::from(low[lane]))
     }
 
@@ -338,13 +342,13 @@ impl Rng {
     fn compute(&mut self, slot: usize, stream: u64, number: u32) -> &Block {
         if self.cache.is_empty() {
             // Allocated only at the first draw, so that a checkpoint carries no cache.
-            let nothing = Block {
+            let empty = Block {
                 seed: 0,
                 stream: 0,
                 number: NO_BLOCK,
                 words: Words::default(),
             };
-            self.cache = vec![nothing; CACHED_BLOCKS];
+            self.cache = vec![empty; CACHED_BLOCKS];
         }
         let seed = self.seed;
         let block = &mut self.cache[slot];

@@ -1,15 +1,14 @@
-//! A list that grows and shrinks only at its end. Its copies share their common beginning.
+//! A copy-on-write vector that grows and shrinks only at its end. It is stored in chunks ("pieces") that its clones share.
 //!
-//! A run keeps many copies of its world. Logs take most of their memory, and the beginning of a log seldom
-//! changes.
+//! A run keeps many checkpoints of its state. Logs take most of their memory, and the beginning of a log seldom changes.
 
 use std::ops::{Index, Range};
 use std::sync::Arc;
 
 /// The number of items in a piece. To change one shared item, its whole piece is copied.
-const PIECE: usize = 64;
+const PIECE_LEN: usize = 64;
 
-/// A list in pieces. All pieces but the last are full.
+/// A vector in reference-counted pieces. All pieces but the last are full.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Shared<T> {
     pieces: Vec<Arc<Vec<T>>>,
@@ -46,27 +45,27 @@ impl<T: Copy> Shared<T> {
         &self,
         range: Range<usize>,
     ) -> impl DoubleEndedIterator<Item = &T> + ExactSizeIterator {
-        range.map(|place| &self[place])
+        range.map(|index| &self[index])
     }
 
-    /// How many bytes it holds. Pieces that copies share are divided among them.
+    /// Returns the memory use in bytes. The size of a shared piece is divided among its owners.
     pub fn bytes(&self) -> usize {
         let pieces = self.pieces.iter();
-        let held = pieces.map(|piece| size_of_val(piece.as_slice()) / Arc::strong_count(piece));
-        held.sum()
+        let shares = pieces.map(|piece| size_of_val(piece.as_slice()) / Arc::strong_count(piece));
+        shares.sum()
     }
 
-    /// An item, to change it.
-    pub fn get_mut(&mut self, place: usize) -> Option<&mut T> {
-        let piece = self.pieces.get_mut(place / PIECE)?;
-        Arc::make_mut(piece).get_mut(place % PIECE)
+    /// Returns an item for modification, after copying its piece if that is shared.
+    pub fn get_mut(&mut self, index: usize) -> Option<&mut T> {
+        let piece = self.pieces.get_mut(index / PIECE_LEN)?;
+        Arc::make_mut(piece).get_mut(index % PIECE_LEN)
     }
 
     /// Adds these items at the end.
     pub fn extend(&mut self, items: &[T]) {
         for item in items {
-            if self.length.is_multiple_of(PIECE) {
-                self.pieces.push(Arc::new(Vec::with_capacity(PIECE)));
+            if self.length.is_multiple_of(PIECE_LEN) {
+                self.pieces.push(Arc::new(Vec::with_capacity(PIECE_LEN)));
             }
             if let Some(last) = self.pieces.last_mut() {
                 Arc::make_mut(last).push(*item);
@@ -75,19 +74,17 @@ impl<T: Copy> Shared<T> {
         }
     }
 
-    /// Keeps only the first `keep` items.
-    pub fn truncate(&mut self, keep: usize) {
-        if keep >= self.length {
+    /// Keeps only the first `length` items.
+    pub fn truncate(&mut self, length: usize) {
+        if length >= self.length {
             return;
         }
-        self.length = keep;
-        self.pieces.truncate(keep.div_ceil(PIECE));
-        if let Some(last) = self
-            .pieces
-            .last_mut()
-            .filter(|_| !keep.is_multiple_of(PIECE))
+        self.length = length;
+        self.pieces.truncate(length.div_ceil(PIECE_LEN));
+        if !length.is_multiple_of(PIECE_LEN)
+            && let Some(last) = self.pieces.last_mut()
         {
-            Arc::make_mut(last).truncate(keep % PIECE);
+            Arc::make_mut(last).truncate(length % PIECE_LEN);
         }
     }
 }
@@ -95,8 +92,8 @@ impl<T: Copy> Shared<T> {
 impl<T> Index<usize> for Shared<T> {
     type Output = T;
 
-    fn index(&self, place: usize) -> &T {
-        &self.pieces[place / PIECE][place % PIECE]
+    fn index(&self, index: usize) -> &T {
+        &self.pieces[index / PIECE_LEN][index % PIECE_LEN]
     }
 }
 
@@ -115,14 +112,14 @@ mod tests {
                 match random.below(5) {
                     0 => copies.push((list.clone(), plain.clone())),
                     1 => {
-                        let keep = random.below(plain.len() as u32 + 9) as usize;
-                        list.truncate(keep);
-                        plain.truncate(keep);
+                        let length = random.below(plain.len() as u32 + 9) as usize;
+                        list.truncate(length);
+                        plain.truncate(length);
                     }
                     2 if !plain.is_empty() => {
-                        let place = random.below(plain.len() as u32) as usize;
-                        *list.get_mut(place).unwrap() = step;
-                        plain[place] = step;
+                        let index = random.below(plain.len() as u32) as usize;
+                        *list.get_mut(index).unwrap() = step;
+                        plain[index] = step;
                     }
                     _ => {
                         let items = vec![step; random.below(100) as usize];
@@ -143,11 +140,14 @@ mod tests {
     #[test]
     fn copies_share_what_they_have_in_common() {
         let mut list = Shared::default();
-        list.extend(&[0_u64; 10 * PIECE]);
+        list.extend(&[0_u64; 10 * PIECE_LEN]);
         let alone = list.bytes();
         let mut copy = list.clone();
         copy.extend(&[1]);
         assert!(list.bytes() + copy.bytes() < alone + alone / 5);
-        assert_eq!((list.len(), copy.len()), (10 * PIECE, 10 * PIECE + 1));
+        assert_eq!(
+            (list.len(), copy.len()),
+            (10 * PIECE_LEN, 10 * PIECE_LEN + 1)
+        );
     }
 }

@@ -1,14 +1,19 @@
-//! How long a run must be to show a failover. Real systems wait for longer than most scenarios last.
+//! How long failure detection takes after a scripted fault, and so how long a run must be to show a failover.
+//!
+//! The timeouts of real systems (presets with `long_timeouts`) are longer than most scenarios last.
 
 use super::{Intervention, Promotion, Scenario, Scripted, fields, limits};
 use crate::primitives::time::SimTime;
 
 /// How long a run goes on after the last timeout, in microseconds: for the failover itself, and for what it breaks.
-const AFTERWARDS_US: u64 = 5_000_000;
+const AFTER_DETECTION_US: u64 = 5_000_000;
+
+/// How many entries at the end of a script are examined for faults. Each costs as much as reading the script.
+pub(crate) const LAST_ENTRIES: usize = 16;
 
 impl Scenario {
-    /// How long the others wait after this entry of the script before they give up on a node, in microseconds. An
-    /// election may begin later. `None` if the entry is no fault, or if there is no log to take over.
+    /// Returns how long the other nodes take to consider a node down after this script entry. An election may begin later.
+    /// `None` if the entry is not a fault, or if there is no log to take over.
     pub fn patience_us(&self, entry: &Scripted) -> Option<u64> {
         use Intervention::{Crash, Cut, Pause};
         if !matches!(entry.does, Crash { .. } | Pause(_) | Cut { .. })
@@ -16,50 +21,51 @@ impl Scenario {
         {
             return None;
         }
-        let in_force = self.in_force(entry.at);
-        let timeout_us = fields::FAILURE_TIMEOUT_MS.get(&in_force);
+        let settings = self.in_force(entry.at);
+        let timeout_us = fields::FAILURE_TIMEOUT_MS.get(&settings);
         Some(match entry.does {
-            Crash { .. } if fields::NOTICE_CRASHES.get(&in_force) => {
-                timeout_us.min(fields::CRASH_TIMEOUT_MS.get(&in_force))
+            Crash { .. } if fields::NOTICE_CRASHES.get(&settings) => {
+                timeout_us.min(fields::CRASH_TIMEOUT_MS.get(&settings))
             }
             _ => timeout_us,
         })
     }
 
-    /// As [`patience_us`](Scenario::patience_us), with the longest wait before an election if the timeouts are a real
-    /// system's. Short ones leave time enough without it.
+    /// Like [`Scenario::patience_us`], plus the longest wait before an election if the timeouts are a real system's. Short timeouts
+    /// leave enough time without that.
     #[doc(hidden)]
     pub fn longest_patience_us(&self, entry: &Scripted) -> Option<u64> {
-        let patience_us = self.patience_us(entry)?;
-        let elects = self.structure.promotion == Promotion::Majority;
+        let timeout_us = self.patience_us(entry)?;
+        let has_elections = self.structure.promotion == Promotion::Majority;
         let options = &self.settings_at(entry.at).options;
-        Some(if elects && options.long_timeouts {
-            options.longest_election_wait_us(patience_us)
+        Some(if has_elections && options.long_timeouts {
+            options.longest_election_wait_us(timeout_us)
         } else {
-            patience_us
+            timeout_us
         })
     }
 
-    /// Whether a leader that fails at this time is replaced without an order.
+    /// Whether a leader that fails at this time is replaced automatically.
     #[doc(hidden)]
     pub fn fails_over(&self, at: SimTime) -> bool {
         self.structure.promotion == Promotion::Majority
             || self.settings_at(at).options.failover_tool
     }
 
-    /// When the timeout after a fault has run out at the latest, in microseconds. `None` without `long_timeouts`.
+    /// Returns the latest time at which the timeout after a fault runs out. `None` without `long_timeouts`.
     pub(crate) fn noticed_us(&self, entry: &Scripted) -> Option<u64> {
-        let patience_us = self.longest_patience_us(entry)?;
-        let later_us = match entry.does {
+        let timeout_us = self.longest_patience_us(entry)?;
+        let random_delay_us = match entry.does {
             Intervention::Crash { within_us, .. } => within_us,
             _ => 0,
         };
-        let is_long = self.settings_at(entry.at).options.long_timeouts;
-        is_long.then_some(entry.at.0 + later_us + patience_us)
+        let has_long_timeouts = self.settings_at(entry.at).options.long_timeouts;
+        has_long_timeouts.then_some(entry.at.0 + random_delay_us + timeout_us)
     }
 
     /// Whether the first leader crashes with its disk intact, and restarts when another one may have replaced it.
     pub(crate) fn restarts_replaced_leader(&self) -> bool {
+        // While the first leader is down: the time from which it may have been replaced.
         let mut replaced_us = None;
         self.script.iter().any(|entry| {
             match entry.does {
@@ -68,14 +74,14 @@ impl Scenario {
                     lose_disk: false,
                     ..
                 } if node.is_first_leader() => {
-                    // The silence counts from the last heartbeat.
-                    let early = |us: u64| us - self.settings.heartbeat_us.min(us / 2);
-                    let patience_us = self
-                        .patience_us(entry)
-                        .filter(|_| self.fails_over(entry.at));
-                    replaced_us = patience_us
-                        .map(|us| entry.at.0 + early(us))
-                        .or(Some(u64::MAX));
+                    replaced_us = Some(match self.patience_us(entry) {
+                        // The timeout counts from the last heartbeat, which came before the crash.
+                        Some(timeout_us) if self.fails_over(entry.at) => {
+                            entry.at.0
+                                + (timeout_us - self.settings.heartbeat_us.min(timeout_us / 2))
+                        }
+                        _ => u64::MAX,
+                    });
                 }
                 Intervention::Promote { .. } => replaced_us = replaced_us.map(|_| 0),
                 Intervention::Restart(node) if node.is_first_leader() => {
@@ -87,12 +93,16 @@ impl Scenario {
         })
     }
 
-    /// The same scenario, made longer if it would end while a real system's timeout runs after its last faults.
+    /// Extends the time limit if the run would end while a real system's timeout is running after the last faults.
     #[doc(hidden)]
     pub fn with_time_for_failover(self) -> Self {
-        let script = self.script.iter().rev().take(LAST_ENTRIES);
-        let noticed_us = script.filter_map(|entry| self.noticed_us(entry)).max();
-        let end_ms = noticed_us.map_or(0, |us| (us + AFTERWARDS_US).div_ceil(1_000_000) * 1000);
+        let last_entries = self.script.iter().rev().take(LAST_ENTRIES);
+        let deadline_us = last_entries
+            .filter_map(|entry| self.noticed_us(entry))
+            .max();
+        // Rounded up to whole seconds.
+        let end_ms =
+            deadline_us.map_or(0, |us| (us + AFTER_DETECTION_US).div_ceil(1_000_000) * 1000);
         let end_ms = end_ms.min(*limits::RUN_MS.end());
         if end_ms * 1000 <= self.limits.time.0 {
             return self;
@@ -100,9 +110,6 @@ impl Scenario {
         self.with("/limits/time_ms", end_ms.into()).unwrap_or(self)
     }
 }
-
-/// How many entries at the end of a script are looked at. Each costs as much as reading the script.
-pub(crate) const LAST_ENTRIES: usize = 16;
 
 #[cfg(test)]
 mod tests {

@@ -1,7 +1,6 @@
-//! How much of everything a scenario may ask for.
+//! The size limits and value ranges of a scenario file.
 //!
-//! A scenario beyond a limit in this file is refused when it is read. The limits in [`Limits`](super::Limits) end a
-//! run.
+//! A scenario that exceeds one is refused when it is read. The limits that end a run early are in [`Limits`](super::Limits).
 
 use std::ops::RangeInclusive;
 
@@ -49,7 +48,7 @@ pub(crate) const ITEMS: usize = ItemSet::LIMIT;
 pub const PATHS: RangeInclusive<usize> = 1..=8;
 /// Writes, or reads, that a random client makes in a second.
 pub(crate) const RATE_PER_S: RangeInclusive<f64> = 0.0..=1000.0;
-/// Places that an entry of the script names at one end of the links it cuts.
+/// Endpoints that a script entry names at one end of the links it cuts.
 pub const PLACES: usize = 32;
 /// Entries of the script.
 pub const SCRIPT: usize = 2000;
@@ -100,7 +99,7 @@ pub const OPERATIONS_OF_VECTORS: u64 = 60_000;
 /// Messages in flight at once.
 pub(crate) const IN_FLIGHT: RangeInclusive<u64> = 1..=20_000;
 
-/// Knobs of a story.
+/// Entries of `knobs`, the settings that the web app shows expanded.
 pub const KNOBS: usize = 32;
 /// Characters of a JSON pointer.
 pub(crate) const POINTER_CHARS: usize = 200;
@@ -110,9 +109,9 @@ pub(crate) const PUZZLE_FAULTS: RangeInclusive<u64> = 0..=3;
 pub(crate) const PUZZLE_REASONS: RangeInclusive<usize> = 3..=3;
 /// Seeds of a goal.
 pub const GOAL_SEEDS: RangeInclusive<u64> = 1..=1000;
-/// Settings that a goal wants as low as possible.
+/// Settings that an exercise's goal asks to minimise.
 pub const LEAST: usize = 4;
 /// Lines of narration.
 pub(crate) const NARRATION: usize = 100;
-/// Characters of one line of narration.
+/// Characters of a caption (`say`).
 pub(crate) const SAY_CHARS: usize = 500;

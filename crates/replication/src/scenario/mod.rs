@@ -1,8 +1,8 @@
-//! The description of a run. It is validated once, limits included.
+//! A scenario: the description of a run, read from a JSON document and validated once, limits included.
 //!
-//! A scenario *is* its JSON document. Everything else here is read from that. Turning a knob, acting in the past and
-//! `--set` all change the document and read it again. So all input is checked at one place, and there is one thing to
-//! share.
+//! The document is the source of truth, and all other fields of [`Scenario`] are derived from it. Moving a control in the web app,
+//! injecting a fault and the CLI's `--set` all change the document and read it again. So all input is checked in one place, and the
+//! document is all that has to be shared.
 
 use serde_json::Value as Json;
 
@@ -10,6 +10,7 @@ use crate::primitives::ids::{KeyId, NodeId, PartitionId};
 use crate::primitives::promise::Promise;
 use crate::primitives::time::SimTime;
 
+mod error;
 pub(crate) mod failover_time;
 #[doc(hidden)]
 pub mod fields;
@@ -26,12 +27,12 @@ mod rename;
 mod tests;
 mod types;
 
+pub use error::ScenarioError;
 pub use fields::Options;
 pub use read::lenient_json::{as_json, syntax_error};
 pub use read::network::PEER_MS;
 pub use read::pins::{StepLine, StepTrigger};
 pub use read::puzzle::{Puzzle, PuzzleReason};
-pub use read::reader::ScenarioError;
 pub use read::shown_as::ShownAs;
 pub use read::variants::not_for_a_chain;
 #[doc(hidden)]
@@ -45,11 +46,11 @@ pub use types::*;
 pub struct Scenario {
     /// The document that this was read from.
     pub document: Json,
-    /// Its title.
+    /// The title.
     pub title: String,
     /// One or two sentences that say what the run shows.
     pub story: String,
-    /// The heading under which it is listed. Empty if it has none.
+    /// The heading under which the gallery lists the scenario. Empty if it has none.
     pub chapter: String,
     /// The seed, 0 to 2^53 - 1, if the caller names none.
     pub seed: u64,
@@ -57,7 +58,7 @@ pub struct Scenario {
     pub structure: Structure,
     /// The settings that a run starts with. Its script may change them.
     pub settings: Settings,
-    /// What each key is in the story, by key.
+    /// How each key is drawn, indexed by [`KeyId`].
     pub shown_as: Vec<ShownAs>,
     /// What each client does.
     pub clients: Vec<ClientPlan>,
@@ -67,18 +68,18 @@ pub struct Scenario {
     pub deliveries: Vec<Delivery>,
     /// The limits at which a run ends.
     pub limits: Limits,
-    /// JSON pointers of the knobs that the story is about.
+    /// JSON pointers of the settings whose controls the web app shows expanded.
     pub knobs: Vec<String>,
-    /// What to say, and on which event.
+    /// The captions, each with the event that triggers it.
     pub narration: Vec<Narration>,
-    /// The standard promises that the story is about. A changed scenario keeps those of its story. Empty if there is no story,
-    /// or if it names none.
+    /// The standard promises that the captions and `expect` are about. A changed scenario keeps those of the original. Empty if
+    /// there are no captions, or if `expect` names none.
     pub about: Vec<Promise>,
     /// The verdicts that this file must give.
     pub expect: Expect,
     /// What visitors are asked to reach, if this is an exercise.
     pub goal: Option<Goal>,
-    /// Names for the numbers.
+    /// The names behind the numeric IDs.
     pub names: Names,
 }
 
@@ -108,7 +109,7 @@ impl Scenario {
         read::from_document(document)
     }
 
-    /// The same scenario with the value at a JSON pointer replaced, or added if it is missing.
+    /// Returns a copy with the value at a JSON pointer replaced, or added if it is missing.
     ///
     /// # Errors
     /// As [`Scenario::from_bytes`], and if the pointer leads nowhere.
@@ -116,7 +117,7 @@ impl Scenario {
         read::with_all(self, [(pointer, value)])
     }
 
-    /// The same scenario with all of these changes, in order. Only the result has to be valid.
+    /// Returns a copy with all of these changes, in order. Only the result has to be valid.
     ///
     /// # Errors
     /// As [`Scenario::with`].
@@ -127,8 +128,8 @@ impl Scenario {
         read::with_all(self, changes)
     }
 
-    /// The same scenario with all of these changes in force from start to end. If the script sets one of the same
-    /// places, or one inside, the script's value is dropped. An entry that then sets nothing is left out.
+    /// Returns a copy with all of these changes in force from start to end. If the script sets one of the same pointers, or one
+    /// below it, the script's value is dropped. An entry that then sets nothing is left out.
     ///
     /// # Errors
     /// As [`Scenario::with`].
@@ -136,8 +137,8 @@ impl Scenario {
         read::with_throughout(self, changes)
     }
 
-    /// The same scenario with one more intervention, which takes effect at `at`. Later interventions that somebody
-    /// made by hand (entries with `"by_hand": true`) are dropped.
+    /// Returns a copy with one more intervention, which takes effect at `at`. Later interventions that somebody made by hand
+    /// (entries with `"by_hand": true`) are dropped.
     ///
     /// `intervention` is a script entry without its time, as `{"crash": "leader"}`.
     ///
@@ -156,7 +157,7 @@ impl Scenario {
         self.in_force_after(self.script.partition_point(|entry| entry.at <= at))
     }
 
-    /// The same after the first `entries` of [`Scenario::script`].
+    /// Like [`Scenario::in_force`], but after the first `entries` of [`Scenario::script`].
     #[doc(hidden)]
     pub fn in_force_after(&self, entries: usize) -> Json {
         read::in_force(self, entries)

@@ -1,13 +1,13 @@
-//! JSON pointers (RFC 6901): naming a place in a document, and putting something there.
+//! JSON pointers (RFC 6901): escaping them, and setting or removing the value that one points to.
 
 use std::borrow::Cow;
 
 use serde_json::{Map, Value as Json};
 
+use super::error::{ReadResult, ScenarioError};
 use super::limits;
-use super::read::reader::{Read, ScenarioError};
 
-/// A field's name as it stands in a pointer.
+/// Escapes a field's name for use in a pointer.
 pub(crate) fn escaped(name: &str) -> Cow<'_, str> {
     if name.contains(['~', '/']) {
         name.replace('~', "~0").replace('/', "~1").into()
@@ -16,8 +16,14 @@ pub(crate) fn escaped(name: &str) -> Cow<'_, str> {
     }
 }
 
-/// The names along a pointer.
-fn names(pointer: &str) -> Read<Vec<String>> {
+/// Returns the rest of `pointer` after `ancestor`, if it points to the same value or to one inside it.
+pub(crate) fn relative_to<'a>(pointer: &'a str, ancestor: &str) -> Option<&'a str> {
+    let rest = pointer.strip_prefix(ancestor)?;
+    (rest.is_empty() || rest.starts_with('/')).then_some(rest)
+}
+
+/// Splits a pointer into its unescaped segments.
+fn segments(pointer: &str) -> ReadResult<Vec<String>> {
     let refuse = |why: &str| {
         let start: String = pointer.chars().take(60).collect();
         let message = format!("{start:?} is not allowed: {why}");
@@ -29,28 +35,28 @@ fn names(pointer: &str) -> Read<Vec<String>> {
     let Some(path) = pointer.strip_prefix('/') else {
         return refuse("a JSON pointer, which starts with a slash, as /reads/policy");
     };
-    let names: Vec<String> = path
+    let segments: Vec<String> = path
         .split('/')
-        .map(|name| name.replace("~1", "/").replace("~0", "~"))
+        .map(|segment| segment.replace("~1", "/").replace("~0", "~"))
         .collect();
-    if names.len() > limits::DEPTH {
+    if segments.len() > limits::DEPTH {
         return refuse("a JSON pointer as deep as a scenario can be");
     }
-    Ok(names)
+    Ok(segments)
 }
 
 /// Replaces the value at the pointer, or adds it. Objects on the way that are missing are added too.
 ///
 /// # Errors
 /// If the pointer leads nowhere.
-pub fn put(document: &mut Json, pointer: &str, value: Json) -> Read<()> {
-    let mut place = document;
-    for name in names(pointer)? {
+pub fn put(document: &mut Json, pointer: &str, value: Json) -> ReadResult<()> {
+    let mut current = document;
+    for name in segments(pointer)? {
         // A missing field on the way becomes an object.
-        if place.is_null() {
-            *place = Json::Object(Map::new());
+        if current.is_null() {
+            *current = Json::Object(Map::new());
         }
-        place = match place {
+        current = match current {
             Json::Object(fields) => fields.entry(name).or_insert(Json::Null),
             Json::Array(items) => {
                 let count = items.len();
@@ -68,25 +74,27 @@ pub fn put(document: &mut Json, pointer: &str, value: Json) -> Read<()> {
             }
         };
     }
-    *place = value;
+    *current = value;
     Ok(())
 }
 
 /// Removes a field of an object, if it is there.
 pub(crate) fn remove(document: &mut Json, pointer: &str) {
     let (parent, _) = pointer.rsplit_once('/').unwrap_or_default();
-    let name = names(pointer).ok().and_then(|mut names| names.pop());
+    let segment = segments(pointer)
+        .ok()
+        .and_then(|mut segments| segments.pop());
     let fields = document.pointer_mut(parent).and_then(Json::as_object_mut);
-    if let (Some(name), Some(fields)) = (name, fields) {
-        fields.remove(&name);
+    if let (Some(segment), Some(fields)) = (segment, fields) {
+        fields.remove(&segment);
     }
 }
 
-/// An index as the RFC has it: digits without a leading zero.
-fn canonical_index(name: &str) -> Option<usize> {
-    let canonical =
-        name.bytes().all(|byte| byte.is_ascii_digit()) && (name == "0" || !name.starts_with('0'));
-    canonical.then(|| name.parse().ok()).flatten()
+/// Parses an array index as the RFC defines it: digits without a leading zero.
+fn canonical_index(segment: &str) -> Option<usize> {
+    let canonical = segment.bytes().all(|byte| byte.is_ascii_digit())
+        && (segment == "0" || !segment.starts_with('0'));
+    canonical.then(|| segment.parse().ok()).flatten()
 }
 
 #[cfg(test)]

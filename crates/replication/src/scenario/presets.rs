@@ -1,38 +1,40 @@
-//! Presets: the settings of real systems, by name, with texts about them.
+//! Presets: the named settings of real systems, with descriptions.
 //!
 //! A preset says what a system does about acknowledgements, visibility, timeouts, promotion, copies and repair. It
 //! leaves delays and clients as they are, so that two systems can be compared under the same conditions.
 //!
-//! The settings are in `presets.json`, which `systems` reads for scenario files too. The texts are in
-//! `preset_texts.json`, in the same order.
+//! The settings are in `presets.json`, which `read::systems` loads. The descriptions are in `preset_texts.json`, in the same order.
+//! An edition, as in `patroni@2`, is the version of a preset's settings that an earlier release had.
 
 use serde_json::Value as Json;
 
 use super::read::{self, reader, systems};
 use super::{Scenario, ScenarioError, fields};
 
+#[doc(hidden)]
+pub use fields::named_quorum;
 pub use systems::{NEWEST_EDITION, without_edition};
 
 /// The settings of a real system.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Preset {
-    /// What files call it, as `postgresql-remote-apply`.
+    /// The name in scenario files, as `postgresql-remote-apply`.
     pub id: String,
     /// The system, or a few that are alike: the heading under which it is listed.
     pub system: String,
-    /// What people call it.
+    /// The display name.
     pub name: String,
-    /// What its documentation says about these settings.
+    /// What the system's documentation promises for these settings.
     pub claims: String,
     /// In one sentence, where the model differs.
     pub leaves_out: String,
-    /// The page of the documentation that it follows.
+    /// The URL of the documentation that the preset follows.
     pub link: String,
     /// The version that the page is about, or the year of a paper.
     pub version: String,
-    /// The kind of replication that it is for, as files name it.
+    /// The kind of replication, as `/protocol/kind` names it.
     pub kind: String,
-    /// JSON pointers, and the values that it puts there.
+    /// The settings, as JSON pointers and values.
     pub changes: Vec<(String, Json)>,
 }
 
@@ -58,69 +60,55 @@ pub fn presets() -> Vec<Preset> {
     systems::systems().iter().zip(texts).map(preset).collect()
 }
 
-/// Whether a value is what an option has in a document that does not name it.
+/// Whether `value` is the default of the option at `pointer`.
 #[doc(hidden)]
 pub fn is_default(pointer: &str, value: &Json) -> bool {
-    let mut alone = Json::Null;
+    let mut document = Json::Null;
     let option = fields::options().find(|field| field.pointer == pointer);
     option.is_some_and(|field| {
-        systems::put(&mut alone, pointer, value.clone()).is_ok()
-            && field.steps(&alone) == field.steps(&Json::Null)
+        systems::put(&mut document, pointer, value.clone()).is_ok()
+            && field.steps(&document) == field.steps(&Json::Null)
     })
 }
 
-/// The size of a quorum that is given by name, among this many copies.
-#[doc(hidden)]
-pub fn named_quorum(name: &Json, copies: u64) -> Option<u64> {
-    match name.as_str()? {
-        "majority" | "quorum" => Some(copies / 2 + 1),
-        "all" => Some(copies),
-        _ => None,
-    }
-}
-
-/// Whether a document has a preset's value at a pointer. It may give a named quorum as a number. `None` if it has nothing there.
+/// Whether a document has a preset's value at a pointer. A number matches a named quorum of that size. `None` if nothing is there.
 #[doc(hidden)]
 pub fn has_value(document: &Json, pointer: &str, value: &Json) -> Option<bool> {
-    let own = document.pointer(pointer)?;
-    let size = || {
-        named_quorum(
-            value,
-            fields::COPIES
-                .steps(document)
-                .or(fields::NODES.steps(document))?,
-        )
+    let actual = document.pointer(pointer)?;
+    let quorum_size = || {
+        let copies = fields::COPIES.steps(document);
+        named_quorum(value, copies.or(fields::NODES.steps(document))?)
     };
-    Some(is_same(own, value) || own.is_u64() && own.as_u64() == size())
+    Some(is_same(actual, value) || actual.is_u64() && actual.as_u64() == quorum_size())
 }
 
 /// Whether two values differ at most in the spelling of a choice.
-fn is_same(one: &Json, other: &Json) -> bool {
-    match (one, other) {
-        (Json::String(one), Json::String(other)) => {
-            fields::usual_spelling(one) == fields::usual_spelling(other)
+fn is_same(a: &Json, b: &Json) -> bool {
+    match (a, b) {
+        (Json::String(a), Json::String(b)) => {
+            fields::canonical_choice(a) == fields::canonical_choice(b)
         }
-        (Json::Object(one), Json::Object(other)) => {
-            let has = |(name, own)| other.get::<String>(name).is_some_and(|it| is_same(own, it));
-            one.len() == other.len() && one.iter().all(has)
+        (Json::Object(a), Json::Object(b)) => {
+            let matches = |(name, a)| b.get::<String>(name).is_some_and(|b| is_same(a, b));
+            a.len() == b.len() && a.iter().all(matches)
         }
-        _ => one == other,
+        _ => a == b,
     }
 }
 
 impl Preset {
-    /// The preset that a file means by this name. An older edition, as `patroni@2`, has its own id and settings, and today's texts.
+    /// Looks up a preset by its name in files. An older edition, as `patroni@2`, has its own id and settings, and the newest texts.
     ///
     /// # Errors
     /// If there is no such preset, or no such edition of it.
     pub fn named(name: &str) -> Result<Self, ScenarioError> {
-        let system = systems::named(&reader::At::new("/preset", Some(&name.into())))?;
+        let system = systems::named(&reader::Input::new("/preset", Some(&name.into())))?;
         let mut all = presets().into_iter();
-        let today = all.find(|preset| preset.id == without_edition(name));
+        let newest = all.find(|preset| preset.id == without_edition(name));
         Ok(Preset {
             id: system.id.clone(),
             changes: system.changes.clone(),
-            ..today.expect("a released preset stays: a test names each edition")
+            ..newest.expect("a released preset stays: a test names each edition")
         })
     }
 
@@ -129,7 +117,7 @@ impl Preset {
         Self::named(&systems::System::of(document)?.newest().id).ok()
     }
 
-    /// The same with a failover tool, if the system has none of its own.
+    /// Adds a failover tool, if the system has none of its own.
     #[must_use]
     #[doc(hidden)]
     pub fn with_failover_tool(mut self) -> Self {
@@ -148,7 +136,7 @@ impl Preset {
         changes.any(|(pointer, value)| pointer == fields::FAILOVER_TOOL.pointer && value == false)
     }
 
-    /// Its settings as a part of a scenario: the fields that a file with its name gets.
+    /// Returns the settings as a fragment of a scenario document: the fields that a file gets by naming this preset.
     pub fn fields(&self) -> Json {
         let mut fields = Json::Null;
         systems::put(&mut fields, "/preset", self.id.as_str().into())
@@ -156,24 +144,21 @@ impl Preset {
         fields
     }
 
-    /// What it changes in the scenario with this document. If the document has regions, these decide how many
-    /// replicas there are.
+    /// Returns the settings that apply to this document. If it has regions, these decide the number of replicas instead.
     pub fn changes_in(&self, document: &Json) -> impl Iterator<Item = &(String, Json)> {
         let has_regions = document.get("regions").is_some();
         let changes = self.changes.iter();
         changes.filter(move |(pointer, _)| !(has_regions && pointer == systems::NODES))
     }
 
-    /// How many replicas the system has at least, if it says so.
+    /// Returns the minimum number of replicas, if the preset sets one.
     pub fn nodes(&self) -> Option<u64> {
         let mut changes = self.changes.iter();
-        changes
-            .find(|(pointer, _)| pointer == systems::NODES)?
-            .1
-            .as_u64()
+        let (_, nodes) = changes.find(|(pointer, _)| pointer == systems::NODES)?;
+        nodes.as_u64()
     }
 
-    /// The same scenario with the settings of this system.
+    /// Returns a copy of the scenario with the settings of this system.
     ///
     /// # Errors
     /// If the scenario is of another kind, or if another part of it, such as its script, does

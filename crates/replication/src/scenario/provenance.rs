@@ -1,45 +1,49 @@
-//! The preset that a scenario's settings come from, and how far its measurements apply to them.
+//! Which preset (the settings of a real system) a scenario comes from, and whether its timing was checked against a real server.
 
 use serde_json::Value as Json;
 use text::msg;
 
-use super::measured::server_of;
+use super::measured::measured_server;
 use super::presets::is_default;
 use super::read::systems::System;
 use super::{Scenario, fields};
 use crate::primitives::time::SimTime;
 
 impl Scenario {
-    /// The name of the preset that its settings come from at the end of its script, without the edition.
+    /// Returns the name of the preset that is in force at the end of the script, without its edition (the `@2` of `patroni@2`).
     pub fn preset_name(&self) -> Option<&'static str> {
         Some(&System::of(&self.in_force(SimTime(u64::MAX)))?.newest().id)
     }
 
-    /// Whether a tool replaces its leader, although the system of its preset has none.
+    /// Whether a failover tool replaces the leader, although the preset's system has none.
     #[doc(hidden)]
     pub fn adds_failover_tool(&self) -> bool {
         let end = SimTime(u64::MAX);
-        let own = System::of(&self.in_force(end))
+        let preset_value = System::of(&self.in_force(end))
             .and_then(|system| system.newest().value(fields::FAILOVER_TOOL.pointer));
-        own == Some(&Json::Bool(false)) && self.fails_over(end)
+        preset_value == Some(&Json::Bool(false)) && self.fails_over(end)
     }
 }
 
-/// Whether a scenario's times and outages rest on a preset that was never compared with a real server. An earlier edition of
-/// a preset that has been corrected since is such a one, and so is a preset whose timeouts were changed.
+/// Whether a scenario's times and outages rest on a preset that was never compared with a real server. That includes an older
+/// edition of a preset that has been corrected since, and a preset whose timeouts were changed.
 pub fn has_unchecked_times(scenario: &Scenario) -> bool {
     why_unchecked(scenario).is_some()
 }
 
-/// The template of a sentence that says which of these it is.
+/// Returns the reason for [`has_unchecked_times`], as a message template with the placeholder `{preset}`.
 pub(crate) fn why_unchecked(scenario: &Scenario) -> Option<&'static str> {
     let document = scenario.in_force(SimTime(u64::MAX));
     let edition = System::of(&document)?;
     let newest = edition.newest();
-    let is_corrected = |(pointer, value): &(String, Json)| match edition.value(pointer) {
-        _ if [fields::SYSTEM.pointer, fields::FAILOVER_TOOL.pointer].contains(&&**pointer) => false,
-        Some(own) => own != value,
-        None => !is_default(pointer, value),
+    let is_corrected = |(pointer, newest_value): &(String, Json)| {
+        let is_ignored =
+            [fields::SYSTEM.pointer, fields::FAILOVER_TOOL.pointer].contains(&&**pointer);
+        !is_ignored
+            && match edition.value(pointer) {
+                Some(value) => value != newest_value,
+                None => !is_default(pointer, newest_value),
+            }
     };
     let is_retimed =
         |(pointer, value): &(String, Json)| has_other_timeout(&document, pointer, value);
@@ -47,7 +51,7 @@ pub(crate) fn why_unchecked(scenario: &Scenario) -> Option<&'static str> {
         Some(msg!(
             "This is an older edition of the preset {preset}, which has been corrected since."
         ))
-    } else if server_of(&newest.id).is_none() {
+    } else if measured_server(&newest.id).is_none() {
         Some(msg!(
             "The preset {preset} was not checked against a real server."
         ))
@@ -60,24 +64,24 @@ pub(crate) fn why_unchecked(scenario: &Scenario) -> Option<&'static str> {
     }
 }
 
-/// Whether a setting of a preset is a timeout or contains one, and the document has changed that.
+/// Whether a preset's setting is a timeout or an object with a `timeout_ms`, and the document has a different value for it.
 fn has_other_timeout(document: &Json, pointer: &str, value: &Json) -> bool {
     // A file with its own `failure_timeout_ms` also gets a crash timeout, even if it has no use for one.
-    let is_idle = pointer == fields::CRASH_TIMEOUT_MS.pointer
+    let is_unused = pointer == fields::CRASH_TIMEOUT_MS.pointer
         && document["protocol"]["notice_crashes"] != true;
-    let is_timeout = pointer.ends_with("_ms") && pointer != fields::FLUSH_MS.pointer && !is_idle;
-    let timeout = |value: &Json| {
+    let is_timeout = pointer.ends_with("_ms") && pointer != fields::FLUSH_MS.pointer && !is_unused;
+    let timeout_ms = |value: &Json| {
         if is_timeout {
             value.as_f64()
         } else {
             value["timeout_ms"].as_f64()
         }
     };
-    let both = document
+    let timeouts = document
         .pointer(pointer)
-        .and_then(timeout)
-        .zip(timeout(value));
-    both.is_some_and(|(own, usual)| own != usual)
+        .and_then(timeout_ms)
+        .zip(timeout_ms(value));
+    timeouts.is_some_and(|(actual, preset)| actual != preset)
 }
 
 #[cfg(test)]

@@ -3,30 +3,30 @@
 use serde_json::Value as Json;
 
 /// The fields of a script entry that name replicas.
-const OF_PLACES: [&str; 14] = [
+const ENDPOINT_FIELDS: [&str; 14] = [
     "crash", "restart", "pause", "resume", "skew", "cut", "heal", "slow", "restore", "promote",
     "drop", "delay", "from", "to",
 ];
 
-/// Gives the replicas in a script entry their new names.
-pub fn rename_replicas(entry: &mut Json, names: &[(&str, &str)]) {
-    for field in OF_PLACES {
-        if let Some(places) = entry.get_mut(field) {
-            rename(places, names);
+/// Renames the replicas in a script entry. `renames` has pairs of an old and a new name.
+pub fn rename_replicas(entry: &mut Json, renames: &[(&str, &str)]) {
+    for field in ENDPOINT_FIELDS {
+        if let Some(value) = entry.get_mut(field) {
+            rename(value, renames);
         }
     }
 }
 
-/// The same for one field. `places` is a single name, a list of names, or the two ends of a link.
-fn rename(places: &mut Json, names: &[(&str, &str)]) {
-    match places {
-        Json::String(place) => {
-            if let Some((_, new)) = names.iter().find(|(old, _)| old == place) {
-                *place = (*new).to_owned();
+/// Renames within one field, whose value is a single name, a list of names, or an object with the two ends of a link.
+fn rename(value: &mut Json, renames: &[(&str, &str)]) {
+    match value {
+        Json::String(name) => {
+            if let Some((_, new)) = renames.iter().find(|(old, _)| old == name) {
+                *name = (*new).to_owned();
             }
         }
-        Json::Array(list) => list.iter_mut().for_each(|place| rename(place, names)),
-        Json::Object(ends) => ends.values_mut().for_each(|end| rename(end, names)),
+        Json::Array(list) => list.iter_mut().for_each(|name| rename(name, renames)),
+        Json::Object(ends) => ends.values_mut().for_each(|end| rename(end, renames)),
         _ => {}
     }
 }

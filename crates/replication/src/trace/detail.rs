@@ -1,6 +1,7 @@
-//! What happened, for pictures and sentences only.
+//! Extra events that only pictures and captions need.
 //!
-//! Details stand beside the records: they change no [`Seq`] and no [fingerprint](super::fingerprint), and no monitor sees them.
+//! Details are kept apart from the records: they change no [`Seq`] and no [fingerprint](super::fingerprint), and no monitor sees
+//! them.
 
 use serde::Serialize;
 
@@ -8,11 +9,11 @@ use super::Seq;
 use crate::primitives::ids::{Held, NodeId, OpId, Vector, WriteId};
 use crate::primitives::time::SimTime;
 
-/// One more thing that happened.
+/// An event that is not a [`Record`](super::Record).
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[non_exhaustive]
 pub struct Detail {
-    /// Its place among the details of its run, from 0.
+    /// The index among the details of the run.
     pub number: u32,
     /// When it happened, in true time.
     pub at: SimTime,
@@ -26,7 +27,7 @@ pub struct Detail {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[non_exhaustive]
 pub enum DetailKind {
-    /// Version vectors: a "done" carries values, as in Kleppmann's example of a shopping cart.
+    /// Version vectors: a write's acknowledgement carries values, as in Kleppmann's example of a shopping cart.
     #[non_exhaustive]
     Returned {
         /// The leader or coordinator.
@@ -72,7 +73,7 @@ pub enum DetailKind {
         /// The write that the client has seen.
         awaited: WriteId,
     },
-    /// Raft's election: a replica gives no vote to a candidate, because that has an older log.
+    /// Raft's election: a replica refuses its vote, because the candidate has an older log.
     #[non_exhaustive]
     VoteRefused {
         /// The replica.

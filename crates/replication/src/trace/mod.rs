@@ -1,6 +1,6 @@
-//! What happened: one [`Record`] for each thing, with its cause.
+//! The trace of a run: one [`Record`] for each event, with a link to the record that caused it.
 //!
-//! Monitors, screens and measurements read only records.
+//! Monitors (which check the consistency guarantees), the UI and measurements read only records.
 
 mod detail;
 
@@ -29,11 +29,11 @@ impl Seq {
     }
 }
 
-/// One thing that happened.
+/// One event of a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 #[cfg_attr(test, derive(serde::Deserialize))]
 pub struct Record {
-    /// Its place in the trace.
+    /// The index in the trace.
     pub seq: Seq,
     /// When it happened, in true time.
     pub at: SimTime,
@@ -50,7 +50,7 @@ pub struct Record {
 pub enum Action {
     /// Changes one key.
     Write {
-        /// The number on its chip.
+        /// The write's number.
         write: WriteId,
         /// The key.
         key: KeyId,
@@ -85,7 +85,7 @@ pub enum Outcome {
     Unknown,
 }
 
-/// What a message carries, as far as a screen or a proof needs to know.
+/// A summary of a message's payload: what the UI and the proofs of violations need to know.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[cfg_attr(test, derive(serde::Deserialize))]
 pub struct Carries {
@@ -143,7 +143,7 @@ pub enum Kind {
         from: Place,
         /// The receiver.
         to: Place,
-        /// Its kind.
+        /// The kind of message.
         message: MessageKind,
         /// What it carries.
         carries: Carries,
@@ -286,7 +286,7 @@ pub enum Kind {
         node: NodeId,
         /// The partition of the log.
         partition: PartitionId,
-        /// Its epoch.
+        /// The new leader's epoch.
         epoch: u32,
         /// The last entry in its log.
         last: Position,
@@ -308,7 +308,7 @@ pub enum Kind {
         node: NodeId,
         /// The partition of the log.
         partition: PartitionId,
-        /// Its epoch.
+        /// The new leader's epoch.
         epoch: u32,
     },
     /// No majority has replied to a leader for too long. It stops acknowledging writes and
@@ -497,7 +497,7 @@ pub enum Kind {
     },
     /// The cluster takes a backup of all disks, or fails to.
     BackedUp {
-        /// Its number, from 1.
+        /// The backup's number, from 1.
         number: u16,
         /// Whether there is a copy. If not, nobody is told.
         worked: bool,
@@ -539,7 +539,7 @@ pub enum Kind {
         node: NodeId,
         /// The repeated operation.
         op: OpId,
-        /// The number on the chip of the repeated write. It never appears in a log.
+        /// The repeated write, which never appears in a log.
         write: WriteId,
         /// The write that is already in the log.
         earlier: WriteId,
@@ -600,24 +600,24 @@ impl Kind {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 #[cfg_attr(test, derive(serde::Deserialize))]
 pub enum Kept {
-    /// It keeps the old one and drops the new one.
+    /// Keeps the old write and drops the new one.
     There,
-    /// It keeps the new one and drops the old one.
+    /// Keeps the new write and drops the old one.
     Came,
-    /// It keeps both as siblings.
+    /// Keeps both as siblings.
     Both,
-    /// It merges both into one value.
+    /// Merges both into one value.
     Merged,
-    /// It keeps the old one, refuses the new one, and tells the client.
+    /// Keeps the old write, refuses the new one, and tells the client.
     Refused,
 }
 
-/// Takes records as they happen.
+/// A consumer of records, called as they happen.
 pub trait Sink {
     /// Takes one record.
     fn record(&mut self, record: &Record);
 
-    /// Takes one detail. Unless a sink says otherwise, it ignores them.
+    /// Takes one detail. The default implementation ignores it.
     fn detail(&mut self, _: &Detail) {}
 }
 
@@ -642,11 +642,7 @@ pub fn fingerprint(records: &[Record]) -> String {
 
 /// The first index at which two traces differ, or `None` if they are equal.
 pub fn first_divergence(a: &[Record], b: &[Record]) -> Option<Seq> {
-    let common = a
-        .iter()
-        .zip(b)
-        .take_while(|(one, other)| one == other)
-        .count();
+    let common = a.iter().zip(b).take_while(|(a, b)| a == b).count();
     (common < a.len().max(b.len())).then_some(Seq(common as u32))
 }
 

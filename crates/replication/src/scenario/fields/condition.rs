@@ -1,16 +1,17 @@
-//! When a setting counts. If its condition is not met, the reader accepts it, and the run is the same without it.
+//! The conditions under which a setting has an effect. If its condition is not met, a setting is still accepted, but changes
+//! nothing.
 
 use serde_json::Value as Json;
 
 use super::{Field, FieldForm, KIND, READ_POLICY, Setting};
 use crate::scenario::{Intervention, ProtocolKind, Scenario};
 
-/// What a setting needs of the rest of a scenario.
+/// What a setting requires of the rest of a scenario. Declared as `needs:`.
 #[derive(Clone, Copy)]
 pub(super) enum Condition {
     /// This choice has one of these names.
     Is(&'static Field, &'static [&'static str]),
-    /// This choice has another name than this one.
+    /// This choice does not have this name.
     IsNot(&'static Field, &'static str),
     /// This flag is on, or this number is given and above 0.
     On(&'static Field),
@@ -44,25 +45,30 @@ pub(super) const fn several(count: Setting<u32>) -> Condition {
 
 impl Condition {
     fn is_met(self, scenario: &Scenario, in_force: &Json) -> bool {
-        let chosen = |choice: &Field| choice.chosen(in_force).map_or("", usual_spelling);
+        let chosen = |choice: &Field| choice.chosen(in_force).map_or("", canonical_choice);
         match self {
             Condition::Is(choice, names) => names
                 .iter()
-                .any(|name| usual_spelling(name) == chosen(choice)),
-            Condition::IsNot(choice, name) => chosen(choice) != usual_spelling(name),
+                .any(|name| canonical_choice(name) == chosen(choice)),
+            Condition::IsNot(choice, name) => chosen(choice) != canonical_choice(name),
             Condition::On(field) => field.number(in_force) > Some(0.0),
             Condition::Several(count) => count.number(in_force) > Some(1.0),
             Condition::Policy(name) => {
                 chosen(&READ_POLICY) == name
-                    || readers(scenario).any(|it| it["read_policy"] == name)
+                    || read_requesters(scenario).any(|requester| requester["read_policy"] == name)
             }
-            Condition::Ask => readers(scenario).any(|it| it.get("ask").is_some()),
+            Condition::Ask => {
+                read_requesters(scenario).any(|requester| requester.get("ask").is_some())
+            }
             Condition::Regions => scenario.structure.regions > 1,
-            Condition::AnyOf(all) => all.iter().any(|one| one.is_met(scenario, in_force)),
+            Condition::AnyOf(conditions) => conditions
+                .iter()
+                .any(|condition| condition.is_met(scenario, in_force)),
         }
     }
 
-    fn words(self) -> String {
+    /// Returns the condition as a Markdown clause.
+    fn describe(self) -> String {
         match self {
             Condition::Is(choice, names) => one_of_clause(names, choice),
             Condition::IsNot(choice, name) => format!("`{}` is not `{name}`", choice.pointer),
@@ -76,8 +82,9 @@ impl Condition {
             }
             Condition::Ask => "a read has `ask`".to_owned(),
             Condition::Regions => "`/regions` has several entries".to_owned(),
-            Condition::AnyOf(all) => {
-                Vec::from_iter(all.iter().map(|one| one.words())).join(", or ")
+            Condition::AnyOf(conditions) => {
+                Vec::from_iter(conditions.iter().map(|condition| condition.describe()))
+                    .join(", or ")
             }
         }
     }
@@ -87,8 +94,8 @@ fn one_of_clause(names: &[&str], choice: &Field) -> String {
     format!("`{}` is `{}`", choice.pointer, names.join("` or `"))
 }
 
-/// Of a choice that has two spellings, the one by which it is compared.
-pub(crate) fn usual_spelling(name: &str) -> &str {
+/// Maps the alternative spelling of a choice to the one used in comparisons.
+pub(crate) fn canonical_choice(name: &str) -> &str {
     match name {
         "majority" => "quorum",
         "semi-sync" => "semi_sync",
@@ -97,8 +104,8 @@ pub(crate) fn usual_spelling(name: &str) -> &str {
     }
 }
 
-/// All that can say where its own reads go: clients, their steps, and the entries of the script.
-fn readers(scenario: &Scenario) -> impl Iterator<Item = &Json> {
+/// The objects that can choose where their reads go: clients, their steps, and the entries of the script.
+fn read_requesters(scenario: &Scenario) -> impl Iterator<Item = &Json> {
     fn entries<'a>(object: &'a Json, list: &str) -> &'a [Json] {
         object[list].as_array().map_or(&[], Vec::as_slice)
     }
@@ -110,19 +117,19 @@ fn readers(scenario: &Scenario) -> impl Iterator<Item = &Json> {
 }
 
 impl Field {
-    /// Whether it can have an effect while these settings are [in force](Scenario::in_force).
+    /// Whether this field can have an effect while these settings are [in force](Scenario::in_force).
     pub fn counts(&self, scenario: &Scenario, in_force: &Json) -> bool {
         let is_met = |condition: Condition| condition.is_met(scenario, in_force);
         self.is_for(scenario.structure.kind) && self.condition().is_none_or(is_met)
     }
 
-    /// The condition under which it applies, for the kinds that it [is for](Field::is_for). This is a Markdown clause,
+    /// Returns the condition under which this field applies, for the kinds that it [is for](Field::is_for), as a Markdown clause
     /// such as "`/protocol/ack/mode` is `semi_sync`". `None` if it always applies there.
     pub fn need(&self) -> Option<String> {
-        self.condition().map(Condition::words)
+        self.condition().map(Condition::describe)
     }
 
-    /// What it needs, if it counts at no moment of this scenario. That may also be another kind of protocol.
+    /// Returns this field's condition if it is met at no moment of the scenario. That condition may be another kind of protocol.
     pub fn unmet_need(&self, scenario: &Scenario) -> Option<String> {
         if !self.is_for(scenario.structure.kind) {
             let kinds = [
@@ -139,11 +146,11 @@ impl Field {
         let entries = (1..).zip(&scenario.script);
         let mut sets = entries.filter(|(_, entry)| matches!(entry.does, Intervention::Set(_)));
         let is_ever_met = is_met_after(0) || sets.any(|(entries, _)| is_met_after(entries));
-        (!is_ever_met).then(|| condition.words())
+        (!is_ever_met).then(|| condition.describe())
     }
 
     fn condition(&self) -> Option<Condition> {
-        let declared = super::needs().find(|(of, _)| of.pointer == self.pointer);
+        let declared = super::needs().find(|(field, _)| field.pointer == self.pointer);
         declared.map(|(_, condition)| *condition)
     }
 }

@@ -1,4 +1,7 @@
-//! The words in which fields are declared. All of this runs while the crate is compiled.
+//! The `const` builder for field declarations, as in `ms(limits::TIMEOUT_MS).default_to(100).only(SINGLE_LEADER)`.
+//!
+//! A function such as [`flag`] or [`ms`] gives the field's JSON type and how it is decoded, and methods add the default and
+//! restrictions. All of this runs at compile time.
 
 use std::ops::RangeInclusive;
 
@@ -6,19 +9,20 @@ pub(super) use text::msg;
 
 pub(super) use super::condition::{Condition, is, is_not, on, several};
 pub(super) use super::field::{Field, FieldForm, Setting, Unit};
-pub(super) use super::uses::*;
+pub(super) use super::metadata::*;
 pub(super) use crate::scenario::limits;
 
-/// The kinds of protocol, for [`Declaration::only`]: one leader, many leaders, none.
-pub(super) const ONE: u8 = 0b001;
-pub(super) const MANY: u8 = 0b010;
-pub(super) const NONE: u8 = 0b100;
+// One bit for each `ProtocolKind`, for `Declaration::only`.
+pub(super) const SINGLE_LEADER: u8 = 0b001;
+pub(super) const MULTI_LEADER: u8 = 0b010;
+pub(super) const LEADERLESS: u8 = 0b100;
 
-/// A [`Setting`] that has no place yet.
+/// A [`Setting`] under construction, which has no JSON pointer yet.
 #[derive(Clone, Copy)]
 pub(super) struct Declaration<T> {
     field: Field,
     default: T,
+    /// Converts the result of [`Field::number`].
     decode: fn(Option<f64>) -> T,
 }
 
@@ -32,9 +36,9 @@ pub(super) const fn form(form: FieldForm) -> Declaration<()> {
         is_nullable: false,
         is_required: false,
         is_fixed: false,
-        has_own_reader: false,
-        kinds: ONE | MANY | NONE,
-        name_at: 0,
+        is_checked_by_hand: false,
+        kinds: SINGLE_LEADER | MULTI_LEADER | LEADERLESS,
+        name_start: 0,
     };
     Declaration {
         field,
@@ -47,8 +51,11 @@ pub(super) const fn object() -> Declaration<()> {
     form(FieldForm::Object)
 }
 
-pub(super) const fn list(count: RangeInclusive<usize>, of: &'static FieldForm) -> Declaration<()> {
-    form(FieldForm::List(*count.start(), *count.end(), of))
+pub(super) const fn list(
+    count: RangeInclusive<usize>,
+    item: &'static FieldForm,
+) -> Declaration<()> {
+    form(FieldForm::List(*count.start(), *count.end(), item))
 }
 
 /// The name of a client, a key, a node or a region.
@@ -56,39 +63,39 @@ pub(super) const NAME: FieldForm = FieldForm::Text(1, limits::NAME_CHARS);
 
 /// `true` or `false`, with this default.
 pub(super) const fn flag(default: bool) -> Declaration<bool> {
-    let flag = form(FieldForm::Flag).read_as(default, |on| on == Some(1.0));
+    let flag = form(FieldForm::Flag).decoded_as(default, |on| on == Some(1.0));
     flag.with_default(default as u32, default)
 }
 
-pub(super) const fn whole(range: RangeInclusive<u64>) -> Declaration<u32> {
-    let whole = FieldForm::Whole(*range.start() as f64, *range.end() as f64);
-    form(whole).read_as(0, |number| number.unwrap_or(0.0) as u32)
+pub(super) const fn uint(range: RangeInclusive<u64>) -> Declaration<u32> {
+    let uint = FieldForm::Whole(*range.start() as f64, *range.end() as f64);
+    form(uint).decoded_as(0, |number| number.unwrap_or(0.0) as u32)
 }
 
-/// A number of copies, or a name for one that follows N.
+/// A number of copies, or the name of a size that depends on the replication factor.
 pub(super) const fn quorum_size() -> Declaration<u32> {
     const FORMS: &[FieldForm] = &[
-        whole(limits::NODES).field.form,
+        uint(limits::NODES).field.form,
         FieldForm::Choice(&["majority", "quorum", "all"]),
     ];
-    let mut size = whole(limits::NODES);
+    let mut size = uint(limits::NODES);
     size.field.form = FieldForm::Either(FORMS);
     size
 }
 
 pub(super) const fn number(range: RangeInclusive<f64>) -> Declaration<f64> {
     let number = FieldForm::Number(*range.start(), *range.end());
-    form(number).read_as(0.0, |number| number.unwrap_or(0.0))
+    form(number).decoded_as(0.0, |number| number.unwrap_or(0.0))
 }
 
 /// Whole milliseconds, read as microseconds.
 pub(super) const fn ms(range: RangeInclusive<u64>) -> Declaration<u64> {
-    whole(range).unit(Unit::Ms).read_as(0, as_us)
+    uint(range).unit(Unit::Ms).decoded_as(0, ms_to_us)
 }
 
 /// Milliseconds with decimals, read as microseconds.
 pub(super) const fn fractional_ms(range: RangeInclusive<f64>) -> Declaration<u64> {
-    float_ms(range).read_as(0, as_us)
+    float_ms(range).decoded_as(0, ms_to_us)
 }
 
 /// Milliseconds with decimals, read as they are.
@@ -98,59 +105,60 @@ pub(super) const fn float_ms(range: RangeInclusive<f64>) -> Declaration<f64> {
 
 /// A percentage, read as millionths. The default is 0.
 pub(super) const fn percent() -> Declaration<u32> {
-    let as_ppm = |percent: Option<f64>| (percent.unwrap_or(0.0) * 10_000.0 + 0.5) as u32;
+    let percent_to_ppm = |percent: Option<f64>| (percent.unwrap_or(0.0) * 10_000.0 + 0.5) as u32;
     let percent = number(limits::LOSS_PERCENT).unit(Unit::Percent);
-    percent.read_as(0, as_ppm).with_default(0, 0)
+    percent.decoded_as(0, percent_to_ppm).with_default(0, 0)
 }
 
-/// See `one_of!`. `default` has one name, or none.
+/// One of `names`, decoded as the matching entry of `values`. `default` has one name, or none. Called by `one_of!`.
 pub(super) const fn choice<T: Copy>(
     names: &'static [&'static str],
     values: &[T],
     default: &[&str],
     decode: fn(Option<f64>) -> T,
 ) -> Declaration<T> {
-    let choice = form(FieldForm::Choice(names)).read_as(values[0], decode);
+    let choice = form(FieldForm::Choice(names)).decoded_as(values[0], decode);
     let [default] = default else { return choice };
-    let mut place = 0;
-    while !names[place].eq_ignore_ascii_case(default) {
-        place += 1;
+    let mut index = 0;
+    while !names[index].eq_ignore_ascii_case(default) {
+        index += 1;
     }
-    choice.with_default(place as u32, values[place])
+    choice.with_default(index as u32, values[index])
 }
 
-fn as_us(ms: Option<f64>) -> u64 {
+fn ms_to_us(ms: Option<f64>) -> u64 {
     (ms.unwrap_or(0.0) * 1000.0 + 0.5) as u64
 }
 
 impl Declaration<u32> {
     /// With this default.
-    pub(super) const fn or(self, default: u32) -> Self {
+    pub(super) const fn default_to(self, default: u32) -> Self {
         self.with_default(default, default)
     }
 
     /// `None` if it is left out or `null`.
     pub(super) const fn or_none(self) -> Declaration<Option<u32>> {
         let decode = |number: Option<f64>| number.map(|number| number as u32);
-        self.nullable().read_as(None, decode)
+        self.nullable().decoded_as(None, decode)
     }
 }
 
 impl Declaration<u64> {
     /// With this default, in milliseconds.
-    pub(super) const fn or(self, default_ms: u32) -> Self {
+    pub(super) const fn default_to(self, default_ms: u32) -> Self {
         self.with_default(default_ms, default_ms as u64 * 1000)
     }
 
     /// `None` if it is left out or `null`.
     pub(super) const fn or_none(self) -> Declaration<Option<u64>> {
-        self.nullable().read_as(None, |ms| ms.map(|_| as_us(ms)))
+        self.nullable()
+            .decoded_as(None, |ms| ms.map(|_| ms_to_us(ms)))
     }
 }
 
 impl Declaration<f64> {
     /// With this default.
-    pub(super) const fn or(self, default: u32) -> Self {
+    pub(super) const fn default_to(self, default: u32) -> Self {
         self.with_default(default, default as f64)
     }
 }
@@ -167,7 +175,7 @@ impl<T: Copy> Declaration<T> {
         self
     }
 
-    /// `null` is the same as leaving it out.
+    /// Accepts `null` as equivalent to leaving the field out.
     pub(super) const fn nullable(mut self) -> Self {
         self.field.is_nullable = true;
         self
@@ -178,26 +186,26 @@ impl<T: Copy> Declaration<T> {
         self
     }
 
-    /// A part of the [`Structure`](crate::scenario::Structure): a change starts a new run.
+    /// Marks a part of the [`Structure`](crate::scenario::Structure): a change starts a new run.
     pub(super) const fn fixed(mut self) -> Self {
         self.field.is_fixed = true;
         self
     }
 
-    /// `read/` checks it by hand, within narrower limits that depend on other fields.
-    pub(super) const fn own_reader(mut self) -> Self {
-        self.field.has_own_reader = true;
+    /// Leaves validation to `read/`, which uses narrower limits that depend on other fields.
+    pub(super) const fn checked_by_hand(mut self) -> Self {
+        self.field.is_checked_by_hand = true;
         self
     }
 
     pub(super) const fn at(self, pointer: &'static str) -> Field {
-        let mut name_at = pointer.len();
-        while pointer.as_bytes()[name_at - 1] != b'/' {
-            name_at -= 1;
+        let mut name_start = pointer.len();
+        while pointer.as_bytes()[name_start - 1] != b'/' {
+            name_start -= 1;
         }
         Field {
             pointer,
-            name_at: name_at as u8,
+            name_start: name_start as u8,
             ..self.field
         }
     }
@@ -205,17 +213,17 @@ impl<T: Copy> Declaration<T> {
     pub(super) const fn stored_in(self, field: &'static Field) -> Setting<T> {
         Setting {
             field,
-            usual: self.default,
+            default_value: self.default,
             decode: self.decode,
         }
     }
 
-    const fn with_default(mut self, written: u32, read: T) -> Self {
-        (self.field.default, self.default) = (Some(written), read);
+    const fn with_default(mut self, raw: u32, decoded: T) -> Self {
+        (self.field.default, self.default) = (Some(raw), decoded);
         self
     }
 
-    const fn read_as<U>(self, default: U, decode: fn(Option<f64>) -> U) -> Declaration<U> {
+    const fn decoded_as<U>(self, default: U, decode: fn(Option<f64>) -> U) -> Declaration<U> {
         Declaration {
             field: self.field,
             default,

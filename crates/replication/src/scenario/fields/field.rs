@@ -1,4 +1,5 @@
-//! A field as the reader knows it: its place, its form and its default. It has no texts for people.
+//! The schema of one field of a scenario file: its JSON pointer, its type and its default. [`Setting`] adds typed access to its
+//! value.
 
 use std::ops::Deref;
 
@@ -10,29 +11,29 @@ use crate::scenario::ProtocolKind;
 #[derive(Clone, Copy, Debug)]
 #[non_exhaustive]
 pub struct Field {
-    /// Its JSON pointer. `N` stands for any place in a list, and `KEY` for any name.
+    /// The JSON pointer. `N` stands for any index of a list, and `KEY` for any name.
     pub pointer: &'static str,
-    /// What can stand there.
+    /// The type and range of allowed values.
     pub form: FieldForm,
-    /// Its value if it is left out, as [`Field::number`] counts. `None` if it has none, or if that depends on others.
+    /// The default, encoded as by [`Field::number`]. `None` if there is none, or if it depends on other fields.
     pub default: Option<u32>,
-    /// What its number counts.
+    /// The unit of a numeric value.
     pub unit: Unit,
     /// Whether `null` is the same as leaving it out.
     pub is_nullable: bool,
-    /// Whether its object must have it.
+    /// Whether the enclosing object must have this field.
     pub is_required: bool,
-    /// Whether it can't change within a run.
+    /// Whether the value can't change within a run.
     pub is_fixed: bool,
     /// Whether `read/` checks it by hand, because what is allowed depends on other fields.
-    pub(crate) has_own_reader: bool,
-    /// The kinds of protocol that it is for, as bits.
+    pub(crate) is_checked_by_hand: bool,
+    /// One bit for each [`ProtocolKind`] that has this field.
     pub(crate) kinds: u8,
-    /// Where its name begins in `pointer`.
-    pub(super) name_at: u8,
+    /// The byte offset of the last segment of `pointer`.
+    pub(super) name_start: u8,
 }
 
-/// What can stand in a field. Ranges include both ends.
+/// The type and range of a field's value. Ranges include both ends.
 #[derive(Clone, Copy, Debug)]
 #[non_exhaustive]
 pub enum FieldForm {
@@ -46,17 +47,17 @@ pub enum FieldForm {
     Choice(&'static [&'static str]),
     /// One of the names that another part of the program knows, such as the promises.
     Named(fn() -> Vec<String>),
-    /// A text with this many characters.
+    /// A string with this minimum and maximum number of characters.
     Text(usize, usize),
     /// An object with the fields that are declared inside it.
     Object,
     /// An object with any names, and values of this form.
     Map(&'static FieldForm),
-    /// A list with this many entries of this form.
+    /// A list with this minimum and maximum number of entries, each of this form.
     List(usize, usize, &'static FieldForm),
     /// Any of these forms.
     Either(&'static [FieldForm]),
-    /// The same as in the field with this pointer.
+    /// The form of the field with this pointer.
     Like(&'static str),
     /// `null`.
     Null,
@@ -64,11 +65,11 @@ pub enum FieldForm {
     Any,
 }
 
-/// What a number counts.
+/// The unit of a number.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Unit {
-    /// Something that needs no word.
+    /// No unit.
     Plain,
     /// Milliseconds.
     Ms,
@@ -79,7 +80,7 @@ pub enum Unit {
 }
 
 impl Unit {
-    /// How many of the steps that [`Field::steps`] counts are one of this unit.
+    /// Returns how many of the integer steps of [`Field::steps`] make one of this unit.
     pub fn steps(self) -> u64 {
         match self {
             Unit::Percent => 10_000,
@@ -89,27 +90,27 @@ impl Unit {
 }
 
 impl Field {
-    /// Its name in its object.
+    /// Returns the last segment of the pointer.
     pub fn name(&self) -> &'static str {
-        &self.pointer[usize::from(self.name_at)..]
+        &self.pointer[usize::from(self.name_start)..]
     }
 
-    /// The pointer of its object.
+    /// Returns the pointer of the enclosing object.
     pub fn object(&self) -> &'static str {
-        &self.pointer[..usize::from(self.name_at) - 1]
+        &self.pointer[..usize::from(self.name_start) - 1]
     }
 
-    /// Whether it means something under this kind of protocol.
+    /// Whether this field and all objects that enclose it apply to this kind of protocol.
     pub fn is_for(&self, kind: ProtocolKind) -> bool {
-        let mut around = super::settings().filter(|other| other.pointer == self.object());
-        self.names_kind(kind) && around.all(|object| object.is_for(kind))
+        let mut parents = super::settings().filter(|other| other.pointer == self.object());
+        self.has_kind_bit(kind) && parents.all(|parent| parent.is_for(kind))
     }
 
-    pub(crate) fn names_kind(&self, kind: ProtocolKind) -> bool {
+    pub(crate) fn has_kind_bit(&self, kind: ProtocolKind) -> bool {
         self.kinds & 1 << kind as u8 != 0
     }
 
-    /// The names that it can have, if it is a choice.
+    /// Returns the allowed names, if this is a choice.
     pub fn choices(&self) -> &'static [&'static str] {
         match self.form {
             FieldForm::Choice(names) => names,
@@ -117,29 +118,29 @@ impl Field {
         }
     }
 
-    /// What a document has here.
+    /// Returns the field's JSON value in a document. `None` if it is missing, or `null` in a nullable field.
     pub fn written<'a>(&self, document: &'a Json) -> Option<&'a Json> {
         // `Json::pointer` would allocate for each name.
         let mut names = self.pointer.split('/').skip(1);
-        let written = names.try_fold(document, |object, name| object.get(name))?;
-        (!self.is_nullable || !written.is_null()).then_some(written)
+        let value = names.try_fold(document, |object, name| object.get(name))?;
+        (!self.is_nullable || !value.is_null()).then_some(value)
     }
 
-    /// Its value in a valid document, or its default. A flag is 0 or 1, and a choice is the place of its name.
+    /// Returns the value in a valid document, or the default. A flag is 0 or 1, and a choice is the index of its name.
     pub fn number(&self, document: &Json) -> Option<f64> {
         match self.written(document) {
             None => self.default.map(f64::from),
             Some(Json::Bool(on)) => Some(u8::from(*on).into()),
             Some(Json::String(name)) => {
-                let place = self.choices().iter().position(|choice| choice == name);
-                place.map(|place| place as f64)
+                let index = self.choices().iter().position(|choice| choice == name);
+                index.map(|index| index as f64)
             }
             // Adding zero makes the negative zero an ordinary one.
             Some(other) => other.as_f64().map(|number| number + 0.0),
         }
     }
 
-    /// [`Field::number`] in whole steps: millionths for a percentage, else its own unit.
+    /// Returns [`Field::number`] as an integer: in millionths for a percentage, else rounded in its own unit.
     pub fn steps(&self, document: &Json) -> Option<u64> {
         let number = self.number(document)?;
         Some((number * self.unit.steps() as f64 + 0.5) as u64)
@@ -156,19 +157,19 @@ impl Field {
 #[derive(Clone, Copy, Debug)]
 pub struct Setting<T> {
     pub(crate) field: &'static Field,
-    /// [`Field::default`], as it is read.
-    pub(crate) usual: T,
+    /// [`Field::default`], decoded.
+    pub(crate) default_value: T,
     pub(super) decode: fn(Option<f64>) -> T,
 }
 
 impl<T> Setting<T> {
-    /// Its value in a valid document, or its default.
+    /// Returns the value in a valid document, or the default.
     #[inline]
     pub(crate) fn get(self, document: &Json) -> T {
         (self.decode)(self.field.number(document))
     }
 
-    /// Its value in a valid document, if that has one.
+    /// Returns the value in a valid document, or `None` if the document leaves it out.
     #[inline]
     pub(crate) fn given(self, document: &Json) -> Option<T> {
         self.field.written(document).map(|_| self.get(document))
@@ -179,8 +180,17 @@ impl<T: PartialEq> Setting<T> {
     /// The first name of a choice that is read as this value.
     pub fn name_of(&self, value: T) -> Option<&'static str> {
         let mut names = (0..).zip(self.field.choices());
-        let named = names.find(|(place, _)| (self.decode)(Some(f64::from(*place))) == value);
+        let named = names.find(|(index, _)| (self.decode)(Some(f64::from(*index))) == value);
         named.map(|(_, name)| *name)
+    }
+}
+
+/// Returns the size of a quorum that is given by name, among this many copies.
+pub fn named_quorum(name: &Json, copies: u64) -> Option<u64> {
+    match name.as_str()? {
+        "majority" | "quorum" => Some(copies / 2 + 1),
+        "all" => Some(copies),
+        _ => None,
     }
 }
 

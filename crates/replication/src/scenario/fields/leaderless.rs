@@ -1,8 +1,12 @@
-//! The fields of `protocol` without a leader.
+//! Declares the fields of `protocol` for leaderless systems.
+//!
+//! The doc comments become the reference manual. `knob:` is the UI control, `change:` has the captions for a change during a run,
+//! and `swarm:` has the values that randomised tests draw. [`super`] explains the syntax.
 
 use super::declaration::*;
 use crate::scenario::{Coordinator, QuorumScope, ReadsSentTo, Repair, Versions};
 
+// Options that two knobs share, as (name in files, label, description).
 const OWN_REGION: (&str, &str, &str) = (
     "own_region",
     msg!(context: "option of a setting", "Own region"),
@@ -14,19 +18,22 @@ const EACH_REGION: (&str, &str, &str) = (
     msg!("A majority of the copies in each region (Cassandra’s EACH_QUORUM)."),
 );
 
+/// The measured systems that [`LEGS`] can name.
+pub(crate) const MEASURED_LEGS: &[&str] = &["lnkd_ssd", "lnkd_disk", "ymmr", "wan"];
+
 settings! {
     /// Replication factor (N). At most `nodes`.
-    COPIES: u32 = "/protocol/copies", whole(limits::NODES).nullable().only(NONE).fixed().own_reader(),
+    COPIES: u32 = "/protocol/copies", uint(limits::NODES).nullable().only(LEADERLESS).fixed().checked_by_hand(),
         default: "`nodes`", knob: CUSTOM;
 
     /// Write quorum size: at most `copies`, or `majority` or `all` of them.
-    W: u32 = "/protocol/w", quorum_size().only(NONE).own_reader(),
+    W: u32 = "/protocol/w", quorum_size().only(LEADERLESS).checked_by_hand(),
         default: "a majority of `copies`",
         needs: Condition::AnyOf(&[is(WRITE_QUORUM, &["w"]), is(SLOPPY, &["sloppy"])]),
         knob: CUSTOM;
 
     /// Read quorum size: at most `copies`, or `majority` or `all` of them.
-    R: u32 = "/protocol/r", quorum_size().only(NONE).own_reader(),
+    R: u32 = "/protocol/r", quorum_size().only(LEADERLESS).checked_by_hand(),
         default: "a majority of `copies`",
         needs: Condition::AnyOf(&[is(READ_QUORUM, &["r"]), Condition::Ask]),
         knob: CUSTOM;
@@ -36,8 +43,8 @@ settings! {
     WRITE_QUORUM: QuorumScope = "/protocol/write_quorum",
         one_of![
             "w" => QuorumScope::All, "own_region" => QuorumScope::OwnRegion,
-            "each_region" => QuorumScope::EachRegion; or "w"
-        ].only(NONE),
+            "each_region" => QuorumScope::EachRegion; default "w"
+        ].only(LEADERLESS),
         knob: pick("write-among", msg!("A write waits for"), &[
             ("w", msg!(context: "option of a setting", "W copies"),
                 msg!("Any W copies, in whatever region they are.")),
@@ -48,8 +55,8 @@ settings! {
     READ_QUORUM: QuorumScope = "/protocol/read_quorum",
         one_of![
             "r" => QuorumScope::All, "own_region" => QuorumScope::OwnRegion,
-            "each_region" => QuorumScope::EachRegion; or "r"
-        ].only(NONE),
+            "each_region" => QuorumScope::EachRegion; default "r"
+        ].only(LEADERLESS),
         knob: pick("read-among", msg!("A read waits for"), &[
             ("r", msg!(context: "option of a setting", "R copies"),
                 msg!("Any R copies, in whatever region they are.")),
@@ -59,8 +66,8 @@ settings! {
     /// `proxy` holds no data and coordinates every request, whatever the read policy; `node` uses a replica; `client`
     /// uses [the client itself](#pinned-figures), but not with version vectors.
     COORDINATOR: Coordinator = "/protocol/coordinator",
-        one_of!["proxy" => Coordinator::Proxy, "node" => Coordinator::Node, "client" => Coordinator::Proxy; or "proxy"]
-            .only(NONE).fixed(),
+        one_of!["proxy" => Coordinator::Proxy, "node" => Coordinator::Node, "client" => Coordinator::Proxy; default "proxy"]
+            .only(LEADERLESS).fixed(),
         knob: pick("coordinator", msg!("Who coordinates"), &[
             ("proxy", msg!(context: "option of a setting", "A proxy"),
                 msg!("A proxy that holds nothing: every leg goes over the network.")),
@@ -73,7 +80,7 @@ settings! {
 
     /// Query `all` of a key's replicas, or only `r`.
     READS_SENT_TO: ReadsSentTo = "/protocol/reads_sent_to",
-        one_of!["all" => ReadsSentTo::All, "r" => ReadsSentTo::R; or "all"].only(NONE),
+        one_of!["all" => ReadsSentTo::All, "r" => ReadsSentTo::R; default "all"].only(LEADERLESS),
         knob: pick("reads-sent-to", msg!("A read asks"), &[
             ("all", msg!(context: "option of a setting", "All copies"),
                 msg!("All copies, and takes the first R answers (Dynamo).")),
@@ -84,7 +91,7 @@ settings! {
         swarm: EACH;
 
     /// Delay before an incomplete read queries another replica.
-    SPECULATIVE_RETRY_MS: Option<u64> = "/protocol/speculative_retry_ms", ms(limits::TIMEOUT_MS).or_none().only(NONE),
+    SPECULATIVE_RETRY_MS: Option<u64> = "/protocol/speculative_retry_ms", ms(limits::TIMEOUT_MS).or_none().only(LEADERLESS),
         default: "never",
         needs: is(READS_SENT_TO, &["r"]),
         knob: slider("one-more", msg!("Ask one more copy after"), &[0, 5, 10, 20, 50, 100, 200, 500, 1000])
@@ -98,8 +105,8 @@ settings! {
     REPAIR: Repair = "/protocol/repair",
         one_of![
             "off" => Repair::Off, "background" => Repair::Background, "contacted" => Repair::Contacted,
-            "write_back" => Repair::WriteBack; or "off"
-        ].only(NONE),
+            "write_back" => Repair::WriteBack; default "off"
+        ].only(LEADERLESS),
         knob: pick("repair", msg!("A read repairs old copies"), &[
             ("off", msg!(context: "option of a setting", "Never"),
                 msg!("A read repairs nothing.")),
@@ -120,7 +127,7 @@ settings! {
         ];
 
     /// `sloppy` lets other nodes store hints for unavailable replicas. It requires `copies` below `nodes`.
-    SLOPPY: bool = "/protocol/quorum", one_of!["strict" => false, "sloppy" => true; or "strict"].only(NONE),
+    SLOPPY: bool = "/protocol/quorum", one_of!["strict" => false, "sloppy" => true; default "strict"].only(LEADERLESS),
         knob: pick("quorum", msg!("Quorum"), &[
             ("strict", msg!(context: "option of a setting", "Strict"),
                 msg!("Only the key’s own copies count. If too few of them are there, a request is refused or times \
@@ -136,8 +143,8 @@ settings! {
     VERSIONS: Versions = "/protocol/versions",
         one_of![
             "timestamps" => Versions::Timestamps, "dotted" => Versions::Dotted,
-            "version_vectors" => Versions::Dotted; or "timestamps"
-        ].only(NONE).fixed(),
+            "version_vectors" => Versions::Dotted; default "timestamps"
+        ].only(LEADERLESS).fixed(),
         knob: pick("versions", msg!("Copies compare versions by"), &[
             ("timestamps", msg!(context: "option of a setting", "Timestamps"),
                 msg!("The last write wins, by the clock of its coordinator. If two writes come at once, one is \
@@ -149,12 +156,12 @@ settings! {
 
     /// [Request and response delays](#protocollegs).
     LEGS: () = "/protocol/legs",
-        form(FieldForm::Either(&[FieldForm::Choice(&["lnkd_ssd", "lnkd_disk", "ymmr", "wan"]), FieldForm::Object]))
-            .only(NONE),
+        form(FieldForm::Either(&[FieldForm::Choice(MEASURED_LEGS), FieldForm::Object]))
+            .only(LEADERLESS),
         default: "from `network`", knob: CUSTOM;
 
     /// Hint lifetime.
-    HINT_EXPIRES_MS: u64 = "/protocol/hint_expires_ms", ms(limits::RETENTION_MS).or(60_000).only(NONE),
+    HINT_EXPIRES_MS: u64 = "/protocol/hint_expires_ms", ms(limits::RETENTION_MS).default_to(60_000).only(LEADERLESS),
         needs: Condition::AnyOf(&[is(SLOPPY, &["sloppy"]), is(COORDINATOR, &["node"])]),
         knob: slider("hint-expires", msg!("A hint is dropped after"),
             &[200, 500, 1000, 2000, 5000, 10_000, 30_000, 60_000, 600_000])
@@ -163,14 +170,14 @@ settings! {
         swarm: among(&[300, 60_000]);
 
     /// Silence before a coordinator considers a replica down.
-    DOUBT_AFTER_MS: u64 = "/protocol/doubt_after_ms", ms(limits::TIMEOUT_MS).or(150).only(NONE),
+    DOUBT_AFTER_MS: u64 = "/protocol/doubt_after_ms", ms(limits::TIMEOUT_MS).default_to(150).only(LEADERLESS),
         knob: slider("doubt-after", msg!("Copy considered down after"),
             &[20, 50, 100, 150, 200, 300, 500, 1000, 2000, 60_000])
             .note(msg!("How long a coordinator waits for its answer.")),
         swarm: between(60, 200);
 
     /// Interval between each replica's anti-entropy exchanges.
-    ANTI_ENTROPY_MS: Option<u64> = "/protocol/anti_entropy_ms", ms(limits::TIMEOUT_MS).or_none().only(NONE),
+    ANTI_ENTROPY_MS: Option<u64> = "/protocol/anti_entropy_ms", ms(limits::TIMEOUT_MS).or_none().only(LEADERLESS),
         default: "never",
         knob: slider("anti-entropy", msg!("Replicas compare every"), &[0, 100, 200, 500, 1000, 2000, 5000, 10_000])
             .off(msg!(context: "value of a setting", "never"))
@@ -179,7 +186,7 @@ settings! {
         swarm: between(100, 400).in_percent(60);
 
     /// Lifetime of a [tombstone](#tombstones), from the deletion.
-    TOMBSTONE_EXPIRES_MS: Option<u64> = "/protocol/tombstone_expires_ms", ms(limits::RETENTION_MS).or_none().only(NONE),
+    TOMBSTONE_EXPIRES_MS: Option<u64> = "/protocol/tombstone_expires_ms", ms(limits::RETENTION_MS).or_none().only(LEADERLESS),
         default: "never",
         needs: is(VERSIONS, &["timestamps"]),
         knob: slider("tombstone-expires", msg!("A tombstone is dropped after"),
@@ -190,7 +197,7 @@ settings! {
         change: [msg!("replicas drop a tombstone after {}"), msg!("replicas keep every tombstone")];
 }
 
-/// What [`COORDINATOR`] says beyond its [`Coordinator`].
+/// Whether [`COORDINATOR`] is `client`, which [`Coordinator`] does not distinguish from `proxy`.
 pub(crate) fn clients_coordinate(document: &serde_json::Value) -> bool {
     COORDINATOR.chosen(document) == Some("client")
 }

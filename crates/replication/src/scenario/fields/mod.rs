@@ -1,28 +1,28 @@
-//! The fields of a scenario file. Each is declared once, and the rest follows from its declaration.
+//! The schema of a scenario file. Each field is declared once, and its validation, reference entry, UI control ("knob"), caption
+//! and coverage in the randomised tests ("swarm") are generated from that declaration.
 //!
 //! ```text
 //! /// How many of its last entries a log can still send.           the row in the reference, and the JSON Schema
 //! LOG_KEEPS: Option<u32> = "/protocol/log_keeps",
-//!     whole(1..=2_000_000).or_none().only(ONE),                    the reader, its limits and its errors
-//!     default: "all",                                              the default in words, if it is no plain value
+//!     uint(1..=2_000_000).or_none().only(SINGLE_LEADER),           the type, its range and its errors
+//!     default: "all",                                              the default as text, if it is not a plain value
 //!     knob: slider("log-keeps", "The log keeps", &[0, 1, 2, 5]),   or CUSTOM, or no_knob("why not")
-//!     change: ["a log keeps {}", "a log keeps all its entries"],   the sentence for a change
-//!     swarm: between(1, 20).in_percent(30);                        the draw in the swarm
+//!     change: ["a log keeps {}", "a log keeps all its entries"],   the captions for a change during a run
+//!     swarm: between(1, 20).in_percent(30);                        the values that the swarm tests, and how often
 //! ```
 //!
-//! A setting that counts only beside another one says so before its knob, as in `needs: on(LOG_KEEPS)`. The reference
-//! then has a sentence about that, the page leaves out a plain knob that does not count, and the command can say why a
-//! change has no effect.
+//! A setting that has an effect only together with another one says so before its knob, as in `needs: on(LOG_KEEPS)`. The
+//! reference then mentions that, the web app hides a plain knob that has no effect, and the CLI can say why a change has none.
 //!
-//! The words of a knob and of a change are marked with `msg!`, and the page translates them. The label of an option has
-//! the context "option of a setting", and the words for "off" have "value of a setting".
+//! The texts of a knob and of a change are marked with `msg!`, and the web app translates them. The label of an option has
+//! the context "option of a setting", and the text for "off" has "value of a setting".
 //!
 //! A new option goes into `options.rs`, which also makes its field of [`Options`]. The other files declare the fields that
 //! `read/` combines into the rest of [`Settings`](super::Settings) and into [`Structure`](super::Structure).
 //!
-//! Each use has a table of its own. So a program that only reads scenarios has no texts of knobs or of the reference.
+//! Each consumer has its own table, so a program that only reads scenarios links no texts of knobs or of the reference.
 
-/// Declares settings: a constant for each, and the tables of this file.
+/// Declares settings: a constant for each, and the calling module's tables (`FIELDS`, `KNOBS` and so on).
 macro_rules! settings {
     ($(
         $(#[doc = $meaning:literal])+
@@ -71,15 +71,15 @@ macro_rules! options {
             $(, default: $default)? $(, needs: $need)? $(, knob: $knob)? $(, change: $change)? $(, swarm: $draw)?;
         )*}
 
-        /// The part of [`Settings`](crate::scenario::Settings) that is generated from declarations. Some options count only
-        /// beside another setting: see [`Field::need`].
+        /// The part of [`Settings`](crate::scenario::Settings) that is generated from declarations. Some options have an
+        /// effect only together with another setting: see [`Field::need`].
         #[derive(Clone, Debug, PartialEq)]
         #[non_exhaustive]
         pub struct Options {
             $($(#[doc = $meaning])+ pub $field: $type,)*
-            /// Many leaders: which of two conflicting writes stays. It follows from `/protocol/conflicts`.
+            /// Many leaders: which of two conflicting writes stays. Derived from `/protocol/conflicts`.
             pub winner: crate::scenario::Winner,
-            /// Leaderless: whether each client is its own coordinator. It follows from `/protocol/coordinator`.
+            /// Leaderless: whether each client is its own coordinator. Derived from `/protocol/coordinator`.
             pub clients_coordinate: bool,
             /// The replicas in `/protocol/not_applying`, as bits.
             pub not_applying: u16,
@@ -89,7 +89,7 @@ macro_rules! options {
 
         impl Options {
             /// The options of a scenario that names none.
-            pub(crate) const DEFAULT: Options = Options { $($field: $name.usual,)* winner: crate::scenario::Winner::ByConflicts,
+            pub(crate) const DEFAULT: Options = Options { $($field: $name.default_value,)* winner: crate::scenario::Winner::ByConflicts,
                 clients_coordinate: false, not_applying: 0, first_values: Vec::new() };
 
             /// The options of a document that the reader has accepted.
@@ -101,7 +101,7 @@ macro_rules! options {
     };
 }
 
-/// Describes objects that have a reader of their own. It can take the names of an object's fields from here.
+/// Documents the objects that have hand-written readers. `NAME =` also defines a constant that lists the object's field names.
 macro_rules! objects {
     ($(
         $($names:ident =)? $object:literal {$(
@@ -122,11 +122,11 @@ macro_rules! objects {
     };
 }
 
-/// One of a few names, each with what it is read as. The name after `or` is the default.
+/// Declares a choice among a few names, each with the value that it is read as.
 macro_rules! one_of {
-    ($($name:literal => $value:expr),+ $(; or $default:literal)?) => {
-        choice(&[$($name),+], &[$($value),+], &[$($default)?], |place| {
-            [$($value),+][place.unwrap_or(0.0) as usize]
+    ($($name:literal => $value:expr),+ $(; default $default:literal)?) => {
+        choice(&[$($name),+], &[$($value),+], &[$($default)?], |index| {
+            [$($value),+][index.unwrap_or(0.0) as usize]
         })
     };
 }
@@ -135,28 +135,28 @@ mod condition;
 mod declaration;
 mod field;
 mod leaderless;
+mod metadata;
 mod network;
 pub(crate) mod objects;
 mod options;
 mod protocol;
 mod requests;
 mod single_leader;
-mod uses;
 
-pub use field::{Field, FieldForm, Setting, Unit};
+pub use field::{Field, FieldForm, Setting, Unit, named_quorum};
 pub use leaderless::*;
+pub use metadata::{Control, DrawnValues, FieldDoc, KnobSpec, SwarmDraw};
 pub use network::*;
 pub use options::*;
 pub use protocol::*;
 pub use requests::*;
 pub use single_leader::*;
-pub use uses::{Control, DrawnValues, FieldDoc, KnobSpec, SwarmDraw};
 
 /// The names of the fields of a script entry.
 #[doc(hidden)]
 pub const SCRIPT_ENTRY_FIELDS: &[&str] = objects::SCRIPT_ENTRY;
 
-/// One table of all files. The order is that of the lists in errors and in the reference.
+/// Concatenates one kind of table from all modules. The order is that of the lists in errors and in the reference.
 macro_rules! table {
     ($name:ident) => {{
         const PARTS: &[&[Row]] = &[
@@ -182,9 +182,9 @@ pub fn options() -> impl Iterator<Item = &'static Field> {
     options::FIELDS.iter().copied()
 }
 
-pub(crate) use condition::usual_spelling;
+pub(crate) use condition::canonical_choice;
 
-/// The conditions of the settings that don't always count.
+/// The conditions of the settings that don't always have an effect.
 fn needs() -> impl Iterator<Item = &'static (&'static Field, condition::Condition)> {
     type Row = (&'static Field, condition::Condition);
     table!(NEEDS)
@@ -196,7 +196,7 @@ pub fn knobs() -> impl Iterator<Item = &'static (&'static Field, KnobSpec)> {
     table!(KNOBS)
 }
 
-/// What follows "From now on" if a setting changes. A choice has one sentence for each of its names, in their order.
+/// The captions that follow "From now on" if a setting changes. A choice has one sentence for each of its names, in their order.
 /// A flag has one for off and one for on. A number has one with `{}` for the amount, and perhaps one for `null`.
 pub fn changes() -> impl Iterator<Item = &'static (&'static Field, &'static [&'static str])> {
     type Row = (&'static Field, &'static [&'static str]);

@@ -1,7 +1,11 @@
-//! The fields of `network`.
+//! Declares the fields of `network`.
+//!
+//! The doc comments become the reference manual. `knob:` is the UI control, `change:` has the captions for a change during a run,
+//! and `swarm:` has the values that randomised tests draw. [`super`] explains the syntax.
 
 use super::declaration::*;
 
+/// The stops of the percentage sliders, in millionths.
 const SHARES_PPM: &[u64] = &[
     0, 1000, 2000, 5000, 10_000, 20_000, 50_000, 100_000, 150_000, 200_000, 300_000, 500_000,
     1_000_000,
@@ -10,25 +14,25 @@ const SHARES_PPM: &[u64] = &[
 settings! {
     /// Median [replication lag](#where-replication-lag-is), excluding `distance_ms`. If leaderless, the median delay of
     /// leg `w`.
-    REPLICATION_LAG_MS: f64 = "/network/replication_lag_ms", float_ms(limits::LAG_MS).or(50), knob: CUSTOM,
+    REPLICATION_LAG_MS: f64 = "/network/replication_lag_ms", float_ms(limits::LAG_MS).default_to(50), knob: CUSTOM,
         swarm: among(&[1, 5, 20, 80, 250]);
 
     /// Relative [shares of the lag](#where-replication-lag-is). At least one must be positive.
-    LAG_SPLIT: () = "/network/lag_split", object().nullable().only(ONE | MANY),
+    LAG_SPLIT: () = "/network/lag_split", object().nullable().only(SINGLE_LEADER | MULTI_LEADER),
         default: "half at each end", knob: CUSTOM;
 
     /// Waiting at the sender.
-    LAG_UNSENT: f64 = "/network/lag_split/unsent", number(limits::LAG_MS).or(0), knob: CUSTOM;
+    LAG_UNSENT: f64 = "/network/lag_split/unsent", number(limits::LAG_MS).default_to(0), knob: CUSTOM;
 
     /// On the wire.
     LAG_ON_WIRE: f64 = "/network/lag_split/on_wire", number(limits::LAG_MS),
         default: "as `peer_ms`", knob: CUSTOM;
 
     /// Persisted by the receiver, but not applied.
-    LAG_UNAPPLIED: f64 = "/network/lag_split/unapplied", number(limits::LAG_MS).or(0), knob: CUSTOM;
+    LAG_UNAPPLIED: f64 = "/network/lag_split/unapplied", number(limits::LAG_MS).default_to(0), knob: CUSTOM;
 
     /// [Lag spikes](#lag-spikes).
-    LAG_SPIKES: () = "/network/lag_spikes", object().nullable().only(ONE | MANY),
+    LAG_SPIKES: () = "/network/lag_spikes", object().nullable().only(SINGLE_LEADER | MULTI_LEADER),
         default: "none", knob: CUSTOM;
 
     /// Peak lag.
@@ -56,21 +60,21 @@ settings! {
 
     /// Throughput limit per receiving replica. Excess writes queue at the sender.
     STREAM_WRITES_PER_S: f64 = "/network/stream_writes_per_s",
-        number(limits::STREAM_PER_S).nullable().only(ONE | MANY),
+        number(limits::STREAM_PER_S).nullable().only(SINGLE_LEADER | MULTI_LEADER),
         default: "no limit",
         knob: slider("stream-rate", msg!("Writes a second to each follower"),
             &[0, 1, 2, 5, 10, 20, 50, 100, 200, 500, 1000])
-            .written(msg!("{} a second")).off(msg!(context: "value of a setting", "no limit"))
+            .template(msg!("{} a second")).off(msg!(context: "value of a setting", "no limit"))
             .note(msg!("If clients write faster, the rest waits at the leader.")),
         // This is enough for all writes of the clients, so that nothing remains to be sent at the end.
         swarm: between(60, 300).in_percent(15);
 
     /// Ratio of p99 to median for delays between replicas (log-normal). 1 means constant.
-    JITTER: f64 = "/network/jitter", number(limits::JITTER).or(2), knob: CUSTOM,
+    JITTER: f64 = "/network/jitter", number(limits::JITTER).default_to(2), knob: CUSTOM,
         swarm: among(&[1, 2, 3, 4]);
 
     /// Median delay between client and replica.
-    CLIENT_MS: f64 = "/network/client_ms", float_ms(limits::LAG_MS).or(10),
+    CLIENT_MS: f64 = "/network/client_ms", float_ms(limits::LAG_MS).default_to(10),
         knob: slider("client-delay", msg!("Between clients and replicas"),
             &[0, 1, 2, 5, 10, 20, 25, 50, 100, 200, 500]),
         swarm: among(&[1, 5, 20]);
@@ -82,7 +86,7 @@ settings! {
         swarm: among(&[1, 2, 3, 4]).in_percent(50);
 
     /// Median delay of every other message between replicas.
-    PEER_MS: f64 = "/network/peer_ms", float_ms(limits::LAG_MS).or(5),
+    PEER_MS: f64 = "/network/peer_ms", float_ms(limits::LAG_MS).default_to(5),
         knob: slider("peer-delay", msg!("Between replicas, one way"), &[0, 1, 2, 5, 10, 20, 50, 100, 200, 500])
             .note(msg!("An acknowledgement takes about twice this long: there and back.")),
         swarm: among(&[1, 5, 15]);
@@ -107,7 +111,7 @@ settings! {
         swarm: between(1, 20).in_percent(30);
 
     /// Delay of held-back messages.
-    REORDER_MS: u64 = "/network/reorder_ms", fractional_ms(limits::LAG_MS).or(100),
+    REORDER_MS: u64 = "/network/reorder_ms", fractional_ms(limits::LAG_MS).default_to(100),
         needs: on(REORDER_PERCENT),
         knob: slider("held-back", msg!("Held back for"), &[1, 5, 10, 20, 50, 100, 200, 500, 1000, 2000]),
         swarm: between(20, 200);
@@ -124,7 +128,7 @@ settings! {
         needs: Condition::Regions, knob: CUSTOM;
 
     /// Request timeout, after which the outcome is unknown.
-    CLIENT_TIMEOUT_MS: u64 = "/network/client_timeout_ms", ms(limits::TIMEOUT_MS).or(2000),
+    CLIENT_TIMEOUT_MS: u64 = "/network/client_timeout_ms", ms(limits::TIMEOUT_MS).default_to(2000),
         default: "2000; 30000 with `driver_retries`; 5 heartbeats if that is more, the ack is `quorum` and `waits_for_members` is `briefly`",
         knob: slider("patience", msg!("Clients give up after"),
             &[100, 200, 500, 1000, 2000, 5000, 10_000, 20_000, 30_000, 60_000])

@@ -1,7 +1,8 @@
-//! The fields that are no settings: clients, script, story and limits, and the entries of lists.
+//! The schema of the fields that are not settings: clients, script, captions, limits, and the entries of lists.
 //!
-//! Their readers in `read/` are written by hand, because names and numbers in them refer to one another. A test compares
-//! the names, limits and defaults here with what these readers accept.
+//! The doc comments become the reference manual and the JSON Schema. `NAME = "/pointer" { … }` also defines a constant with the
+//! object's field names. The readers in `read/` are written by hand, because names and numbers in these fields refer to one
+//! another. A test compares the names, limits and defaults here with what those readers accept.
 
 use super::declaration::*;
 use super::field::FieldForm::{
@@ -15,21 +16,30 @@ const INTEGER: FieldForm = Whole(-(limits::INTEGER_MAX as f64), limits::INTEGER_
 const TEXT: FieldForm = Text(0, limits::TEXT_CHARS);
 const ITEMS: FieldForm = List(0, limits::ITEMS, &NAME);
 const VALUE: FieldForm = Either(&[INTEGER, TEXT, Null, ITEMS]);
-const SAY: FieldForm = Text(1, limits::SAY_CHARS);
+const CAPTION: FieldForm = Text(1, limits::SAY_CHARS);
 const POINTER: FieldForm = Text(1, limits::POINTER_CHARS);
-/// The name of a node can be longer than that of its region.
-const PLACE: FieldForm = Text(1, limits::NAME_CHARS + 3);
-const PLACES: FieldForm = Either(&[PLACE, List(1, limits::PLACES, &PLACE)]);
+/// A node, client or region. The name of a node can be longer than that of its region.
+const ENDPOINT: FieldForm = Text(1, limits::NAME_CHARS + 3);
+const ENDPOINTS: FieldForm = Either(&[ENDPOINT, List(1, limits::PLACES, &ENDPOINT)]);
 const PROMISES: FieldForm = List(
     0,
     Promise::ALL.len(),
-    &Named(|| Promise::all().map(|it| it.name().to_owned()).collect()),
+    &Named(|| {
+        Promise::all()
+            .map(|promise| promise.name().to_owned())
+            .collect()
+    }),
 );
 const STANDARD_PROMISES: FieldForm = List(
     0,
     Promise::STANDARD.len(),
-    &Named(|| Promise::STANDARD.map(|it| it.name().to_owned()).into()),
+    &Named(|| {
+        Promise::STANDARD
+            .map(|promise| promise.name().to_owned())
+            .into()
+    }),
 );
+/// A clock skew, or an extra delay.
 const BY_MS: FieldForm = Either(&[
     Whole(-limits::SKEW_MS as f64, limits::SKEW_MS as f64),
     FieldForm::Number(0.0, *limits::LAG_MS.end()),
@@ -44,7 +54,7 @@ fn names<T>(named: &[(&str, T)]) -> Vec<String> {
 objects! {
     ROOT = "" {
         /// Format version.
-        "version": whole(limits::VERSION..=limits::VERSION).required();
+        "version": uint(limits::VERSION..=limits::VERSION).required();
         /// Title.
         "title": form(Text(1, limits::TITLE_CHARS)).required();
         /// Description.
@@ -52,7 +62,7 @@ objects! {
         /// Gallery heading.
         "chapter": form(NAME), default: "none";
         /// Random seed.
-        "seed": whole(0..=limits::INTEGER_MAX).or(1);
+        "seed": uint(0..=limits::INTEGER_MAX).default_to(1);
         /// Language tag, such as `pt-BR`. The web app uses it unless the user chose another language.
         "language": form(NAME), default: "English";
         /// A [real system's settings](#preset).
@@ -66,7 +76,7 @@ objects! {
         /// [Read routing](#reads).
         "reads": object(), default: "its defaults";
         /// [Write routing](#writes).
-        "writes": object().only(MANY), default: "`local`";
+        "writes": object().only(MULTI_LEADER), default: "`local`";
         /// [Backup schedule](#backups).
         "backups": object().nullable(), default: "no backups";
         /// [How keys are drawn](#shown_as).
@@ -107,7 +117,7 @@ objects! {
         /// Unique name; not `leader`, `all` or a node's name.
         "name": form(NAME).required();
         /// Replica count; at most 12 across all regions.
-        "nodes": whole(limits::NODES).or(1);
+        "nodes": uint(limits::NODES).default_to(1);
     }
 
     "/protocol/legs" {
@@ -179,7 +189,7 @@ objects! {
         /// Maximum staleness. With 0, only the leader answers.
         "max_ms": ms(limits::TIME_MS).nullable(), default: "this or `max_entries`";
         /// Maximum staleness in log entries.
-        "max_entries": whole(limits::ENTRIES).nullable(), default: "this or `max_ms`";
+        "max_entries": uint(limits::ENTRIES).nullable(), default: "this or `max_ms`";
     }
 
     CLIENT = "/clients/N" {
@@ -195,7 +205,7 @@ objects! {
         /// [Read policy override](#own-routing).
         "read_policy": form(POLICY), default: "`/reads/policy`";
         /// [Connection pool](#clientsnpool).
-        "pool": object().only(ONE), default: "it follows the leader";
+        "pool": object().only(SINGLE_LEADER), default: "it follows the leader";
     }
 
     POOL = "/clients/N/pool" {
@@ -207,7 +217,7 @@ objects! {
 
     STEP = "/clients/N/does/N" {
         /// Delay after the previous step ends, or the run starts. With `after`, the hand-over's latency.
-        "wait_ms": ms(limits::TIME_MS).or(0);
+        "wait_ms": ms(limits::TIME_MS).default_to(0);
         /// Wait for another client's [hand-over](#clientsndoesnafter).
         "after": object(), default: "none";
         /// Condition for running the step.
@@ -225,26 +235,26 @@ objects! {
         /// Reads distinct keys.
         "read": list(1..=limits::KEYS, &NAME);
         /// W of this write, in any region. At most `copies`.
-        "w": whole(limits::NODES).only(NONE), default: "that of `protocol`";
+        "w": uint(limits::NODES).only(LEADERLESS), default: "that of `protocol`";
         /// R of this read, in any region. At most `copies`.
-        "r": whole(limits::NODES).only(NONE), default: "that of `protocol`";
+        "r": uint(limits::NODES).only(LEADERLESS), default: "that of `protocol`";
         /// A name in `/reads/paths`.
         "path": form(NAME), default: "the first";
         /// [Read policy override](#own-routing).
         "read_policy": form(POLICY), default: "that of its client";
         /// Skip the write if the log already has this key. Steps sharing a key must be the same write.
-        "idempotency_key": form(NAME).only(ONE), default: "none";
+        "idempotency_key": form(NAME).only(SINGLE_LEADER), default: "none";
         /// Distinct [replicas to read from](#pinned-figures). Only one, unless leaderless.
-        "ask": list(1..=*limits::NODES.end() as usize, &PLACE), default: "as the settings say";
+        "ask": list(1..=*limits::NODES.end() as usize, &ENDPOINT), default: "as the settings say";
         /// [Replica that receives the request](#pinned-figures). If leaderless, requires `"coordinator": "node"`.
-        "via": form(PLACE), default: "as the settings say";
+        "via": form(ENDPOINT), default: "as the settings say";
         /// Caption shown when the step ends.
-        "say": form(SAY).nullable(), default: "none";
+        "say": form(CAPTION).nullable(), default: "none";
     }
 
     "/clients/N/does/N/write/KEY" {
         /// A function that a `statement` stream evaluates on each replica.
-        "call": form(Choice(&["NOW()", "RAND()", "UUID()", "NEXT_ID()"])).only(ONE), default: "this or `saw`";
+        "call": form(Choice(&["NOW()", "RAND()", "UUID()", "NEXT_ID()"])).only(SINGLE_LEADER), default: "this or `saw`";
         /// [Store the value](#refills) that this client read from this key in an earlier step. Not in the script.
         "saw": form(NAME), default: "this or `call`";
         /// Multiplier for the `saw` value.
@@ -259,20 +269,20 @@ objects! {
         /// Its step: an `as` name or zero-based index.
         "step": form(Either(&[NAME, Whole(0.0, (limits::STEPS - 1) as f64)])), default: "its last";
         /// Pass on the session token, for `session_token` reads.
-        "token": flag(false).only(ONE);
+        "token": flag(false).only(SINGLE_LEADER);
     }
 
     ONCE = "/script/N/once" {
         /// Client to wait for.
         "client": form(NAME).required();
         /// Zero-based operation index.
-        "step": whole(0..=limits::STEPS as u64 - 1).or(0);
+        "step": uint(0..=limits::STEPS as u64 - 1).default_to(0);
         /// `step` indexes the client's script entries, in start order, instead of its steps.
         "scripted": flag(false);
         /// Wait for the operation's start instead of its end.
         "begun": flag(false);
         /// Additional delay in microseconds.
-        "wait_us": whole(0..=*limits::TIME_MS.end() * 1000).or(0);
+        "wait_us": uint(0..=*limits::TIME_MS.end() * 1000).default_to(0);
     }
 
     WHEN = "/clients/N/does/N/when" {
@@ -284,13 +294,13 @@ objects! {
 
     RANDOM = "/clients/N/random" {
         /// Writes per second.
-        "writes_per_s": number(limits::RATE_PER_S).or(0);
+        "writes_per_s": number(limits::RATE_PER_S).default_to(0);
         /// Reads per second.
-        "reads_per_s": number(limits::RATE_PER_S).or(0);
+        "reads_per_s": number(limits::RATE_PER_S).default_to(0);
         /// Distinct keys.
         "keys": list(1..=limits::KEYS, &NAME).required();
         /// `write` stores the write's number; `add` adds 1; `items` inserts or removes an item.
-        "changes": one_of!["write" => (), "add" => (), "items" => (); or "write"];
+        "changes": one_of!["write" => (), "add" => (), "items" => (); default "write"];
         /// Items for `"changes": "items"`. Some client must name one; writes draw from all the scenario's items.
         "items": list(1..=limits::ITEMS, &NAME), default: "none";
     }
@@ -299,35 +309,35 @@ objects! {
         /// Time.
         "at_ms": ms(limits::TIME_MS), default: "this or `at_us`";
         /// Time in microseconds.
-        "at_us": whole(0..=*limits::TIME_MS.end() * 1000), default: "this or `at_ms`";
+        "at_us": uint(0..=*limits::TIME_MS.end() * 1000), default: "this or `at_ms`";
         /// Recorded by the web app, which removes it if you act at an earlier time.
         "by_hand": flag(false);
         /// Action: crash a node or `leader`.
-        "crash": form(PLACE);
+        "crash": form(ENDPOINT);
         /// Action: restart a node from disk. `leader` is the node last stopped under that name.
-        "restart": form(PLACE);
+        "restart": form(ENDPOINT);
         /// Action: suspend a node or `leader`. Its disk keeps working.
-        "pause": form(PLACE);
+        "pause": form(ENDPOINT);
         /// Action: resume a node (named as for `restart`) and deliver its queued messages.
-        "resume": form(PLACE);
+        "resume": form(ENDPOINT);
         /// Action: offset the clock of a replica or `leader`.
-        "skew": form(PLACE);
+        "skew": form(ENDPOINT);
         /// Action: cut these endpoints' links. Messages in flight still arrive.
-        "cut": form(PLACES);
+        "cut": form(ENDPOINTS);
         /// Action: restore these endpoints' links, or `all`, in both directions.
-        "heal": form(PLACES);
+        "heal": form(ENDPOINTS);
         /// Action: slow these endpoints' links in both directions.
-        "slow": form(PLACES);
+        "slow": form(ENDPOINTS);
         /// Action: drop one message in flight.
         "drop": object();
         /// Action: delay one message in flight, and those behind it in its stream.
         "delay": form(Like("/script/N/drop"));
         /// Action: restore a replica, `leader` or `all` from backup, and restart. If nobody leads, `leader` is as for
         /// `restart`.
-        "restore": form(PLACE);
+        "restore": form(ENDPOINT);
         /// Action: lossless switchover of all partitions to this replica. The leader stops accepting writes while the
         /// replica catches up, and resumes if that exceeds `failure_timeout_ms`.
-        "promote": form(PLACE).only(ONE);
+        "promote": form(ENDPOINT).only(SINGLE_LEADER);
         /// Action: change settings. Maps JSON pointers to values.
         "set": form(Map(&Any));
         /// Action: this client runs one `write`, `add`, `insert`, `remove` or `read` as soon as it is idle.
@@ -335,7 +345,7 @@ objects! {
         /// `crash`: also lose the disk.
         "lose_disk": flag(false);
         /// `crash`: maximum random delay, drawn per seed.
-        "within_ms": ms(limits::TIME_MS).or(0);
+        "within_ms": ms(limits::TIME_MS).default_to(0);
         /// `crash`, `cut`: drop messages in flight from that node, or on those links.
         "drops_messages": flag(false);
         /// `crash`, `cut`: clients notice immediately, and avoid the nodes that they can't reach until the restart or the heal.
@@ -347,7 +357,7 @@ objects! {
         /// `skew`: clock offset, in whole ms. `slow`, `delay`: extra delay in ms.
         "by_ms": form(BY_MS), default: "required for these actions";
         /// `cut`, `slow`, `heal`: the other end; not with `"heal": "all"`.
-        "from": form(PLACES), default: "all others";
+        "from": form(ENDPOINTS), default: "all others";
         /// `cut`: only the direction from `cut` to `from`.
         "one_way": flag(false);
         /// `restore`: recovery target, no later than the entry.
@@ -380,53 +390,53 @@ objects! {
         /// `client`: as in a step.
         "via": form(Like("/clients/N/does/N/via"));
         /// Caption shown at the entry's time or, with `client`, when the operation ends. Needs no action.
-        "say": form(SAY).nullable(), default: "none";
+        "say": form(CAPTION).nullable(), default: "none";
     }
 
     ON_THE_WIRE = "/script/N/drop" {
         /// Sending endpoints.
-        "from": form(PLACES).required();
+        "from": form(ENDPOINTS).required();
         /// Receiving endpoints.
-        "to": form(PLACES).required();
+        "to": form(ENDPOINTS).required();
         /// Message type.
         "message": form(MESSAGE), default: "any";
         /// Position among those in flight, oldest first. If there are fewer, nothing happens.
-        "number": whole(limits::IN_FLIGHT).or(1);
+        "number": uint(limits::IN_FLIGHT).default_to(1);
     }
 
     DELIVERY = "/deliveries/N" {
         /// Message type.
         "message": form(MESSAGE).required();
         /// Sending node or client.
-        "from": form(PLACE).required();
+        "from": form(ENDPOINT).required();
         /// Receiving node or client.
-        "to": form(PLACE).required();
+        "to": form(ENDPOINT).required();
         /// Position among messages with this type, sender and receiver.
-        "number": whole(limits::RECORDS).or(1);
+        "number": uint(limits::RECORDS).default_to(1);
         /// Arrival time. A message sent later arrives instantly.
         "at_ms": ms(limits::TIME_MS), default: "one of these three";
         /// Arrival time in microseconds.
-        "at_us": whole(0..=*limits::TIME_MS.end() * 1000), default: "one of these three";
+        "at_us": uint(0..=*limits::TIME_MS.end() * 1000), default: "one of these three";
         /// Drop the message. Must be `true`.
         "lost": form(FieldForm::Flag), default: "one of these three";
     }
 
     LIMITS = "/limits" {
         /// Maximum simulated time. Later script entries or steps cause a warning.
-        "time_ms": ms(limits::RUN_MS).or(10_000);
+        "time_ms": ms(limits::RUN_MS).default_to(10_000);
         /// Maximum trace records.
-        "records": whole(limits::RECORDS).or(500_000);
+        "records": uint(limits::RECORDS).default_to(500_000);
         /// Maximum client operations. At most 60000 with `multi_leader` or `dotted`.
-        "operations": whole(limits::OPERATIONS), default: "the maximum";
+        "operations": uint(limits::OPERATIONS), default: "the maximum";
         /// Maximum messages in flight.
-        "in_flight": whole(limits::IN_FLIGHT).or(*limits::IN_FLIGHT.end() as u32);
+        "in_flight": uint(limits::IN_FLIGHT).default_to(*limits::IN_FLIGHT.end() as u32);
     }
 
     NARRATION = "/narration/N" {
         /// Triggering event.
         "on": form(Named(read::narration_events)).required();
         /// Caption. The first sentence becomes the headline, so keep it short.
-        "say": form(SAY).required();
+        "say": form(CAPTION).required();
     }
 
     "/expect" {
@@ -438,13 +448,13 @@ objects! {
 
     PUZZLE = "/puzzle" {
         /// Promise to break. `explore` must support it.
-        "break": form(Named(|| Promise::all().map(|it| it.name().to_owned()).collect())).required();
+        "break": form(Named(|| Promise::all().map(|promise| promise.name().to_owned()).collect())).required();
         /// Crashes allowed. A replica can restart at any later time.
-        "crashes": whole(limits::PUZZLE_FAULTS).or(0);
+        "crashes": uint(limits::PUZZLE_FAULTS).default_to(0);
         /// Cuts of a log stream allowed; each drops its first message. Other messages can simply be left undelivered.
-        "cuts": whole(limits::PUZZLE_FAULTS).or(0);
+        "cuts": uint(limits::PUZZLE_FAULTS).default_to(0);
         /// Elections allowed. With `crashes`, only after a crash.
-        "elections": whole(limits::PUZZLE_FAULTS).or(0);
+        "elections": uint(limits::PUZZLE_FAULTS).default_to(0);
         /// Explanation shown once solved.
         "why": form(Text(0, limits::TITLE_CHARS)), default: "empty";
         /// Choices offered after “It can’t be done”, in order.
@@ -462,9 +472,9 @@ objects! {
         /// Distinct promises to keep in every run, and test in at least one.
         "keep": form(STANDARD_PROMISES), default: "none";
         /// Maximum reads that miss an acknowledged write, over all runs.
-        "stale_reads": whole(0..=u32::MAX as u64).nullable(), default: "ignored";
+        "stale_reads": uint(0..=u32::MAX as u64).nullable(), default: "ignored";
         /// Number of runs, starting at seed 0.
-        "seeds": whole(limits::GOAL_SEEDS).or(50);
+        "seeds": uint(limits::GOAL_SEEDS).default_to(50);
         /// JSON pointers to integer settings to minimise: lowering any by one must miss the goal.
         "least": list(0..=limits::LEAST, &POINTER), default: "none";
         /// [Settings that students may not change](#locked-settings).

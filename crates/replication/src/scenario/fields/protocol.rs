@@ -1,4 +1,7 @@
-//! The fields of `protocol` that several kinds have, and those of many leaders.
+//! Declares the fields of `protocol` that several kinds of replication share, and those of multi-leader systems.
+//!
+//! The doc comments become the reference manual. `knob:` is the UI control, `change:` has the captions for a change during a run,
+//! and `swarm:` has the values that randomised tests draw. [`super`] explains the syntax.
 
 use super::declaration::*;
 use crate::scenario::{Conflicts, ProtocolKind, Topology, Winner};
@@ -16,22 +19,22 @@ settings! {
         ].required().fixed(), knob: CUSTOM;
 
     /// Replica count, including leaders. With regions, must equal their sum.
-    NODES: u32 = "/protocol/nodes", whole(limits::NODES).or(3).fixed().own_reader(),
+    NODES: u32 = "/protocol/nodes", uint(limits::NODES).default_to(3).fixed().checked_by_hand(),
         default: "3, the number of `names`, or the sum of the regions", knob: CUSTOM;
 
     /// Unique replica names; not `leader`, `all`, `proxy`, or a manager's or client's name. In `single_leader`, the
     /// first leads. In `multi_leader` without `regions`, each gets a region of its name.
-    NAMES: () = "/protocol/names", list(1..=*limits::NODES.end() as usize, &NAME).fixed().own_reader(),
+    NAMES: () = "/protocol/names", list(1..=*limits::NODES.end() as usize, &NAME).fixed().checked_by_hand(),
         default: "L, F1, F2; A, B, C; or those of the regions",
         knob: no_knob("Names change nothing that happens.");
 
     /// The preset that the settings come from, with its edition. `preset` sets it. It changes no run: notes and advice name
     /// this system.
-    SYSTEM: () = "/protocol/system", form(NAME).nullable().own_reader(),
+    SYSTEM: () = "/protocol/system", form(NAME).nullable().checked_by_hand(),
         default: "none", knob: no_knob("Choosing a preset sets it.");
 
     /// Median time to persist.
-    DISK_MS: f64 = "/protocol/disk_ms", float_ms(limits::WORK_MS).or(1),
+    DISK_MS: f64 = "/protocol/disk_ms", float_ms(limits::WORK_MS).default_to(1),
         default: "1; 0 with the [legs of a measured system](#protocollegs)",
         knob: slider("disk", msg!("Writing to disk takes"), &[0, 1, 2, 5, 10, 20, 50, 100, 200, 500]),
         swarm: among(&[0, 1, 5]);
@@ -47,19 +50,19 @@ settings! {
         default: "at once",
         knob: slider("flush", msg!("Disks flush their cache"),
             &[0, 100, 200, 500, 1000, 2000, 5000, 10_000, 30_000, 60_000])
-            .written(msg!("every {}")).off(msg!(context: "value of a setting", "at once"))
+            .template(msg!("every {}")).off(msg!(context: "value of a setting", "at once"))
             .note(msg!("If not “at once”, a replica acknowledges a write that is only in the disk’s cache. If it \
                 crashes before the flush, the write is lost there.")),
         change: [msg!("disks flush their cache every {}"), msg!("every write is on disk before it is acknowledged")],
         swarm: between(50, 1000).in_percent(8);
 
     /// Retransmission timeout. For a message that takes longer to arrive, it starts on arrival.
-    RESEND_MS: u64 = "/protocol/resend_ms", ms(limits::TIMEOUT_MS).or(2000).only(ONE | MANY),
+    RESEND_MS: u64 = "/protocol/resend_ms", ms(limits::TIMEOUT_MS).default_to(2000).only(SINGLE_LEADER | MULTI_LEADER),
         knob: no_knob("It only matters after a loss, and no story is about it."),
         swarm: between(150, 500);
 
     /// From persisted to visible at a follower.
-    APPLY_MS: u64 = "/protocol/apply_ms", fractional_ms(limits::WORK_MS).or(1).only(ONE | MANY),
+    APPLY_MS: u64 = "/protocol/apply_ms", fractional_ms(limits::WORK_MS).default_to(1).only(SINGLE_LEADER | MULTI_LEADER),
         knob: slider("apply", msg!("From disk to visible"), &[0, 1, 2, 5, 10, 20, 50, 100, 200, 500, 1000, 2000])
             .note(msg!("At a follower: a write can be on its disk before reads there show it.")),
         swarm: among(&[0, 1, 20]);
@@ -67,8 +70,8 @@ settings! {
     /// How leaders forward writes. A `star` centres on the first region.
     TOPOLOGY: Topology = "/protocol/topology",
         one_of![
-            "all_to_all" => Topology::AllToAll, "ring" => Topology::Ring, "star" => Topology::Star; or "all_to_all"
-        ].only(MANY).fixed(),
+            "all_to_all" => Topology::AllToAll, "ring" => Topology::Ring, "star" => Topology::Star; default "all_to_all"
+        ].only(MULTI_LEADER).fixed(),
         needs: is_not(CONFLICTS, "refuse"),
         knob: pick("topology", msg!("Who sends to whom"), &[
             ("all_to_all", msg!(context: "option of a setting", "All to all"),
@@ -89,8 +92,8 @@ settings! {
             "last_write_wins" => Conflicts::LastWriteWins, "highest_version" => Conflicts::HighestVersion,
             "merge" => Conflicts::Merge, "siblings" => Conflicts::Siblings, "refuse" => Conflicts::Refuse,
             "edit_wins" => Conflicts::HighestVersion, "last_to_arrive" => Conflicts::LastWriteWins;
-            or "last_write_wins"
-        ].only(MANY).fixed(),
+            default "last_write_wins"
+        ].only(MULTI_LEADER).fixed(),
         knob: pick("conflicts", msg!("If two leaders change the same thing"), &[
             ("last_write_wins", msg!(context: "option of a setting", "Last wins"),
                 msg!("The write with the later timestamp wins, by each leader’s own clock. The other one is dropped, \
@@ -116,7 +119,7 @@ settings! {
         ]);
 }
 
-/// What [`CONFLICTS`] says beyond its [`Conflicts`].
+/// Reads the choices of [`CONFLICTS`] that have no variant of their own in [`Conflicts`].
 pub(super) fn winner(document: &serde_json::Value) -> Winner {
     match CONFLICTS.chosen(document) {
         Some("edit_wins") => Winner::Edit,

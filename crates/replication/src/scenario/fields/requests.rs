@@ -1,4 +1,7 @@
-//! The fields of `reads`, `writes` and `backups`.
+//! Declares the fields of `reads`, `writes` and `backups`.
+//!
+//! The doc comments become the reference manual. `knob:` is the UI control, `change:` has the captions for a change during a run,
+//! and `swarm:` has the values that randomised tests draw. [`super`] explains the syntax.
 
 use super::declaration::*;
 use super::protocol::ONE_LOG;
@@ -11,19 +14,19 @@ settings! {
         one_of![
             "leader" => "leader", "any" => "any", "sticky" => "sticky", "nearest" => "nearest",
             "leader_after_write" => "leader_after_write", "session_token" => "session_token",
-            "lag_budget" => "lag_budget"; or "leader"
+            "lag_budget" => "lag_budget"; default "leader"
         ],
         needs: Condition::AnyOf(&[is(KIND, &["single_leader", "multi_leader"]), is(COORDINATOR, &["node"])]),
         knob: CUSTOM;
 
     /// How long after its write a client reads at the leader.
-    WINDOW_MS: u64 = "/reads/window_ms", ms(limits::TIMEOUT_MS).or(1000).only(ONE),
+    WINDOW_MS: u64 = "/reads/window_ms", ms(limits::TIMEOUT_MS).default_to(1000).only(SINGLE_LEADER),
         needs: Condition::Policy("leader_after_write"),
         knob: slider("window", msg!("This long after a write"), &[50, 100, 200, 300, 500, 1000, 2000, 5000, 10_000]),
         swarm: among(&[300]);
 
     /// How long a replica waits before the leader is asked.
-    WAIT_MS: u64 = "/reads/wait_ms", ms(limits::WAIT_MS).or(200).only(ONE),
+    WAIT_MS: u64 = "/reads/wait_ms", ms(limits::WAIT_MS).default_to(200).only(SINGLE_LEADER),
         needs: Condition::Policy("session_token"),
         knob: slider("wait", msg!("A replica waits at most"), &[0, 50, 100, 200, 300, 500, 1000, 2000])
             .note(msg!("Then the leader is asked.")),
@@ -34,7 +37,7 @@ settings! {
     /// so reads are silently stale. If writes wait for a follower, `position` reads can go backwards even without
     /// failover, because that follower shows writes before the leader.
     TOKEN: Token = "/reads/token",
-        one_of!["entry" => Token::Entry, "position" => Token::Position; or "entry"].only(ONE),
+        one_of!["entry" => Token::Entry, "position" => Token::Position; default "entry"].only(SINGLE_LEADER),
         needs: Condition::Policy("session_token"),
         knob: pick("token", msg!("The token points to"), &[
             ("entry", msg!(context: "option of a setting", "An entry"),
@@ -51,19 +54,19 @@ settings! {
         swarm: EACH.in_percent(67);
 
     /// Lag polling interval.
-    REPORT_MS: u64 = "/reads/report_ms", ms(limits::TIMEOUT_MS).or(100).only(ONE),
+    REPORT_MS: u64 = "/reads/report_ms", ms(limits::TIMEOUT_MS).default_to(100).only(SINGLE_LEADER),
         needs: Condition::Policy("lag_budget"),
         knob: slider("report", msg!("Lag is reported every"), &[20, 50, 100, 200, 500, 1000, 2000])
             .note(msg!("A reader knows only what it was last told.")),
         swarm: among(&[60]);
 
     /// Lag above which a replica gets no reads.
-    EVICT_MS: u64 = "/reads/evict_ms", ms(limits::TIMEOUT_MS).or(2000).only(ONE),
+    EVICT_MS: u64 = "/reads/evict_ms", ms(limits::TIMEOUT_MS).default_to(2000).only(SINGLE_LEADER),
         needs: Condition::Policy("lag_budget"), knob: CUSTOM,
         swarm: among(&[400]);
 
     /// Lag at which it gets reads again; at most `evict_ms`.
-    RETURN_MS: u64 = "/reads/return_ms", ms(limits::TIMEOUT_MS).or(1000).only(ONE),
+    RETURN_MS: u64 = "/reads/return_ms", ms(limits::TIMEOUT_MS).default_to(1000).only(SINGLE_LEADER),
         default: "1000, or `evict_ms` if that is less",
         needs: Condition::Policy("lag_budget"), knob: CUSTOM,
         swarm: among(&[100]);
@@ -77,8 +80,8 @@ settings! {
     LEADER_READS: LeaderReads = "/reads/leader",
         one_of![
             "local" => LeaderReads::Local, "lease" => LeaderReads::Lease, "confirmed" => LeaderReads::Confirmed;
-            or "local"
-        ].only(ONE | MANY),
+            default "local"
+        ].only(SINGLE_LEADER | MULTI_LEADER),
         needs: ONE_LOG, knob: CUSTOM,
         change: [
             msg!("the leader answers reads without asking"),
@@ -87,7 +90,7 @@ settings! {
         ];
 
     /// Write to the leader of the client's region (`local`) or the key's (`home`), falling back to the next region.
-    WRITE_TO_HOME: bool = "/writes/policy", one_of!["local" => false, "home" => true; or "local"].only(MANY),
+    WRITE_TO_HOME: bool = "/writes/policy", one_of!["local" => false, "home" => true; default "local"].only(MULTI_LEADER),
         knob: pick("writes", msg!("A write goes to"), &[
             ("local", msg!(context: "option of a setting", "Nearest leader"),
                 msg!("A write goes to the leader of the client’s own region. That is fast, but two regions can change \
@@ -103,20 +106,20 @@ settings! {
         swarm: EACH.in_percent(60);
 
     /// Home region of each key.
-    HOMES: () = "/writes/homes", form(FieldForm::Map(&NAME)).only(MANY),
+    HOMES: () = "/writes/homes", form(FieldForm::Map(&NAME)).only(MULTI_LEADER),
         default: "round-robin, by first mention",
         needs: is(WRITE_TO_HOME, &["home"]),
         knob: no_knob("It is a table with a row for each key.");
 
     /// Backup interval.
-    BACKUP_EVERY_MS: u64 = "/backups/every_ms", ms(limits::TIMEOUT_MS).or(1000),
+    BACKUP_EVERY_MS: u64 = "/backups/every_ms", ms(limits::TIMEOUT_MS).default_to(1000),
         knob: slider("backup-every", msg!("All disks are copied every"),
             &[0, 200, 500, 1000, 2000, 5000, 10_000, 30_000, 60_000])
             .off(msg!(context: "value of a setting", "never"))
             .note(msg!("A replica copies a mistake too. A backup still has the data from before."));
 
     /// Backups retained.
-    BACKUP_KEEP: u32 = "/backups/keep", whole(limits::BACKUPS).or(5),
+    BACKUP_KEEP: u32 = "/backups/keep", uint(limits::BACKUPS).default_to(5),
         knob: slider("backup-keep", msg!("Copies kept"), &[1, 2, 3, 4, 5, 6, 7, 8]);
 
     /// Backups fail silently. The oldest is still deleted.
@@ -125,7 +128,7 @@ settings! {
             .note(msg!("The job runs and deletes old copies, but makes no new one."));
 
     /// Archive the log for point-in-time recovery.
-    BACKUP_POINT_IN_TIME: bool = "/backups/point_in_time", flag(false).only(ONE),
+    BACKUP_POINT_IN_TIME: bool = "/backups/point_in_time", flag(false).only(SINGLE_LEADER),
         knob: switch("backup-point", msg!("Backups include the log"))
             .note(msg!("Then you can go back to any moment. Without the log, you can only go back to when a backup was \
                 made."));

@@ -1,28 +1,31 @@
-//! The fields of `protocol` with one leader.
+//! Declares the fields of `protocol` for single-leader systems.
+//!
+//! The doc comments become the reference manual. `knob:` is the UI control, `change:` has the captions for a change during a run,
+//! and `swarm:` has the values that randomised tests draw. [`super`] explains the syntax.
 
 use super::CHAIN;
 use super::declaration::*;
 use super::protocol::ONE_LOG;
 use crate::scenario::{AckWhen, Promotion, ReplacedLeader, Stream, Visible};
 
-const REPLICAS: usize = *limits::NODES.end() as usize;
-const FOLLOWERS: u64 = *limits::NODES.end() - 1;
+const REPLICAS_MAX: usize = *limits::NODES.end() as usize;
+const FOLLOWERS_MAX: u64 = *limits::NODES.end() - 1;
 
 settings! {
     /// Number of logs, each with its own leader. Keys are assigned round-robin, in order of first mention.
-    PARTITIONS: u32 = "/protocol/partitions", whole(limits::PARTITIONS).or(1).only(ONE).fixed(), knob: CUSTOM,
+    PARTITIONS: u32 = "/protocol/partitions", uint(limits::PARTITIONS).default_to(1).only(SINGLE_LEADER).fixed(), knob: CUSTOM,
         swarm: among(&[1, 1, 1, 2, 3]);
 
     /// When writes are acknowledged.
-    ACK: () = "/protocol/ack", object().only(ONE),
+    ACK: () = "/protocol/ack", object().only(SINGLE_LEADER),
         default: "`async`", knob: CUSTOM;
 
     /// `majority` elects the new leader. With `reachable`, a failover manager promotes the most up-to-date reachable
     /// follower. It waits one slow round trip for responses, so high `jitter` lengthens failover.
     PROMOTION: Promotion = "/protocol/promotion",
         one_of![
-            "majority" => Promotion::Majority, "reachable" => Promotion::Reachable; or "majority"
-        ].only(ONE).fixed(),
+            "majority" => Promotion::Majority, "reachable" => Promotion::Reachable; default "majority"
+        ].only(SINGLE_LEADER).fixed(),
         knob: pick("promotion", msg!("Who promotes a follower"), &[
             ("majority", msg!(context: "option of a setting", "A majority"),
                 msg!("The replicas vote. A new leader needs more than half of all votes. So it has every committed \
@@ -37,7 +40,7 @@ settings! {
     VISIBLE: Visible = "/protocol/visible",
         one_of![
             "on_append" => Visible::OnAppend, "on_ack" => Visible::OnAck, "on_commit" => Visible::OnCommit
-        ].only(ONE),
+        ].only(SINGLE_LEADER),
         default: "`on_commit` with `quorum`, else `on_ack`",
         knob: pick("visible", msg!("When do readers see a new write?"), &[
             ("on_append", msg!(context: "option of a setting", "At once"),
@@ -51,13 +54,14 @@ settings! {
         ]);
 
     /// Heartbeat interval; less than `failure_timeout_ms`.
-    HEARTBEAT_MS: u64 = "/protocol/heartbeat_ms", ms(limits::TIMEOUT_MS).or(100).only(ONE | MANY),
+    HEARTBEAT_MS: u64 = "/protocol/heartbeat_ms", ms(limits::TIMEOUT_MS).default_to(100).only(SINGLE_LEADER | MULTI_LEADER),
         needs: ONE_LOG,
         knob: slider("heartbeat", msg!("A heartbeat every"), &[20, 50, 100, 150, 200, 300, 500, 1000, 2000, 10_000]),
         swarm: among(&[40]);
 
     /// Silence before a failover, or before a leader considers a follower down.
-    FAILURE_TIMEOUT_MS: u64 = "/protocol/failure_timeout_ms", ms(limits::TIMEOUT_MS).or(400).only(ONE | MANY),
+    FAILURE_TIMEOUT_MS: u64 = "/protocol/failure_timeout_ms",
+        ms(limits::TIMEOUT_MS).default_to(400).only(SINGLE_LEADER | MULTI_LEADER),
         needs: ONE_LOG,
         knob: slider("failure-timeout", msg!("Leader considered down after"),
             &[150, 200, 300, 400, 600, 800, 1000, 1500, 2000, 3000, 5000, 10_000, 15_000, 20_000, 30_000, 60_000])
@@ -65,11 +69,11 @@ settings! {
         swarm: between(120, 300);
 
     /// Number of failover managers. A majority must agree that the leader is unreachable.
-    MANAGERS: u32 = "/protocol/managers", whole(limits::MANAGERS).or(1).nullable().only(ONE).fixed(),
+    MANAGERS: u32 = "/protocol/managers", uint(limits::MANAGERS).default_to(1).nullable().only(SINGLE_LEADER).fixed(),
         needs: is(PROMOTION, &["reachable"]), knob: CUSTOM;
 
     /// First failover manager's region. Others go in the following regions.
-    MANAGER_REGION: () = "/protocol/manager_region", form(NAME).only(ONE).fixed(),
+    MANAGER_REGION: () = "/protocol/manager_region", form(NAME).only(SINGLE_LEADER).fixed(),
         default: "the first",
         needs: Condition::AnyOf(&[is(PROMOTION, &["reachable"]), on(CHAIN)]),
         knob: CUSTOM;
@@ -78,8 +82,8 @@ settings! {
     /// until it loses its disk (is rebuilt). After an election it always follows.
     REPLACED_LEADER: ReplacedLeader = "/protocol/replaced_leader",
         one_of![
-            "follows" => ReplacedLeader::Follows, "goes_on" => ReplacedLeader::GoesOn; or "follows"
-        ].only(ONE),
+            "follows" => ReplacedLeader::Follows, "goes_on" => ReplacedLeader::GoesOn; default "follows"
+        ].only(SINGLE_LEADER),
         needs: is(PROMOTION, &["reachable"]),
         knob: pick("replaced-leader", msg!("A replaced leader that comes back"), &[
             ("follows", msg!(context: "option of a setting", "Follows"),
@@ -92,7 +96,7 @@ settings! {
 
     /// Leases that stop an old leader. `true` uses the defaults.
     FENCING: () = "/protocol/fencing",
-        form(FieldForm::Either(&[FieldForm::Flag, FieldForm::Object])).nullable().only(ONE),
+        form(FieldForm::Either(&[FieldForm::Flag, FieldForm::Object])).nullable().only(SINGLE_LEADER),
         default: "`false`", knob: CUSTOM;
 
     /// How long a leader may serve after a majority's response. Below `heartbeat_ms`, leases expire even without
@@ -104,13 +108,13 @@ settings! {
                 this above the time between two heartbeats."));
 
     /// How much longer the next leader waits.
-    CLOCK_ERROR_MS: u64 = "/protocol/fencing/clock_error_ms", ms(limits::WAIT_MS).or(50),
+    CLOCK_ERROR_MS: u64 = "/protocol/fencing/clock_error_ms", ms(limits::WAIT_MS).default_to(50),
         knob: slider("clock-error", msg!("Allowed for clocks"), &[0, 10, 20, 50, 100, 200, 500, 1000])
             .note(msg!("A new leader waits for the lease plus this long before its first “done”."));
 
     /// Log entries retained. A follower further behind gets a snapshot.
     LOG_KEEPS: Option<u32> = "/protocol/log_keeps",
-        whole(1..=*limits::ENTRIES.end()).unit(Unit::Entries).or_none().only(ONE),
+        uint(1..=*limits::ENTRIES.end()).unit(Unit::Entries).or_none().only(SINGLE_LEADER),
         default: "all",
         knob: slider("log-keeps", msg!("The log keeps"), &[0, 1, 2, 5, 10, 20, 50, 100, 500])
             .off(msg!(context: "value of a setting", "everything"))
@@ -119,7 +123,7 @@ settings! {
         swarm: between(1, 20).in_percent(30);
 
     /// How much longer a snapshot takes than an entry.
-    SNAPSHOT_MS: u64 = "/protocol/snapshot_ms", ms(limits::WAIT_MS).or(200).only(ONE),
+    SNAPSHOT_MS: u64 = "/protocol/snapshot_ms", ms(limits::WAIT_MS).default_to(200).only(SINGLE_LEADER),
         needs: on(LOG_KEEPS),
         knob: slider("snapshot", msg!("A snapshot takes longer by"), &[0, 50, 100, 200, 500, 1000, 2000, 5000]),
         swarm: among(&[50]);
@@ -129,8 +133,8 @@ settings! {
     STREAM: Stream = "/protocol/stream",
         one_of![
             "statement" => Stream::Statement, "write_ahead_log" => Stream::WriteAheadLog,
-            "logical" => Stream::LogicalRows; or "logical"
-        ].only(ONE),
+            "logical" => Stream::LogicalRows; default "logical"
+        ].only(SINGLE_LEADER),
         knob: pick("stream", msg!("What is in the stream"), &[
             ("logical", msg!(context: "option of a setting", "Rows"),
                 msg!("The rows after the change. They are the same on every replica, even on one with a newer \
@@ -150,18 +154,18 @@ settings! {
         ];
 
     /// Replicas with a different storage version.
-    UPGRADED: () = "/protocol/upgraded", list(0..=REPLICAS, &NAME).only(ONE),
+    UPGRADED: () = "/protocol/upgraded", list(0..=REPLICAS_MAX, &NAME).only(SINGLE_LEADER),
         default: "none",
         needs: is(STREAM, &["write_ahead_log"]), knob: CUSTOM;
 
     /// Followers whose replay is paused, even across restarts. They still store and acknowledge writes, and serve old
     /// data. Toggle with `set` in the script. With many leaders, it can name any member.
-    NOT_APPLYING: () = "/protocol/not_applying", list(0..=REPLICAS, &NAME).only(ONE | MANY),
+    NOT_APPLYING: () = "/protocol/not_applying", list(0..=REPLICAS_MAX, &NAME).only(SINGLE_LEADER | MULTI_LEADER),
         default: "none", needs: ONE_LOG, knob: no_knob("It is a fault, which a story's script sets.");
 
     /// Disjoint groups of keys, each stored in its first key's partition.
     TOGETHER: () = "/protocol/together",
-        list(0..=limits::KEYS, &FieldForm::List(2, limits::KEYS, &NAME)).only(ONE).fixed(),
+        list(0..=limits::KEYS, &FieldForm::List(2, limits::KEYS, &NAME)).only(SINGLE_LEADER).fixed(),
         default: "none",
         needs: several(PARTITIONS), knob: CUSTOM;
 
@@ -175,31 +179,31 @@ settings! {
         ].required(), knob: CUSTOM;
 
     /// Followers to wait for; at most the follower count.
-    ACK_K: u32 = "/protocol/ack/k", whole(1..=FOLLOWERS).or(1).own_reader(),
+    ACK_K: u32 = "/protocol/ack/k", uint(1..=FOLLOWERS_MAX).default_to(1).checked_by_hand(),
         needs: is(ACK_MODE, &["semi_sync"]), knob: CUSTOM;
 
     /// Time before falling back to asynchronous replication, or evicting a lagging in-sync member.
-    ACK_TIMEOUT_MS: u64 = "/protocol/ack/timeout_ms", ms(limits::TIMEOUT_MS).or(10_000),
+    ACK_TIMEOUT_MS: u64 = "/protocol/ack/timeout_ms", ms(limits::TIMEOUT_MS).default_to(10_000),
         needs: is(ACK_MODE, &["semi_sync", "in_sync"]), knob: CUSTOM;
 
     /// Wait for this many connected standbys, in list order; at most the list's length and the follower count. A new
     /// leader considers a standby connected once it responds.
-    ACK_FIRST: u32 = "/protocol/ack/first", whole(1..=FOLLOWERS).or(1).nullable().own_reader(),
+    ACK_FIRST: u32 = "/protocol/ack/first", uint(1..=FOLLOWERS_MAX).default_to(1).nullable().checked_by_hand(),
         needs: is(ACK_MODE, &["standbys"]), knob: CUSTOM;
 
     /// Like `first`, but any listed standbys count. Excludes `first`.
-    ACK_ANY: u32 = "/protocol/ack/any", whole(1..=FOLLOWERS).nullable().own_reader(),
+    ACK_ANY: u32 = "/protocol/ack/any", uint(1..=FOLLOWERS_MAX).nullable().checked_by_hand(),
         default: "none",
         needs: is(ACK_MODE, &["standbys"]), knob: CUSTOM;
 
     /// Distinct standby names.
-    ACK_OF: () = "/protocol/ack/of", list(1..=REPLICAS, &NAME).nullable(),
+    ACK_OF: () = "/protocol/ack/of", list(1..=REPLICAS_MAX, &NAME).nullable(),
         default: "all replicas",
         needs: is(ACK_MODE, &["standbys"]),
         knob: no_knob("It is a list of names in an order. The page shows it.");
 
     /// Minimum in-sync set size to accept writes; at most `nodes`.
-    ACK_MIN: u32 = "/protocol/ack/min", whole(limits::NODES).or(1).own_reader(),
+    ACK_MIN: u32 = "/protocol/ack/min", uint(limits::NODES).default_to(1).checked_by_hand(),
         needs: is(ACK_MODE, &["in_sync"]), knob: CUSTOM;
 
     /// Let another replica lead if no in-sync member is reachable.
@@ -211,7 +215,7 @@ settings! {
     ACK_WHEN: AckWhen = "/protocol/ack/when",
         one_of![
             "received" => AckWhen::Received, "persisted" => AckWhen::Persisted, "applied" => AckWhen::Applied;
-            or "persisted"
+            default "persisted"
         ], knob: CUSTOM,
         change: [
             msg!("followers answer the leader as soon as they have received a write"),

@@ -1,7 +1,8 @@
-//! Tells which rows belong to one standby.
+//! Groups the rows of `pg_stat_replication` by standby, and merges each group into its median.
 //!
-//! Default names are equal, as `16/main` on Debian, and so are the addresses behind a proxy. But the view has one row for
-//! each standby, so two rows in one round of `\watch` are two standbys.
+//! Names and addresses don't always tell standbys apart: default names are equal, as `16/main` on Debian, and so are addresses
+//! behind a proxy. But each round (one repetition of the query by psql's `\watch`) has one row for each standby, so two rows in one
+//! round are two standbys.
 
 use text::escape::quoted;
 
@@ -15,12 +16,13 @@ const STANDBYS_MAX: usize = 10;
 #[derive(Clone, PartialEq)]
 pub(super) struct StandbyIdentity {
     pub name: Option<String>,
-    pub address_and_pid: [Option<String>; 2],
-    /// Its index among the standbys whose other fields are equal.
+    pub address: Option<String>,
+    pub pid: Option<String>,
+    /// The index among the standbys whose other fields are equal. Set by [`split_shared_identities`].
     pub position: Option<usize>,
 }
 
-/// One row.
+/// One parsed row.
 pub(super) struct Sample {
     pub identity: StandbyIdentity,
     pub round: usize,
@@ -29,10 +31,10 @@ pub(super) struct Sample {
 
 /// Gives different identities to the standbys that share one, if they have enough rows to be merged. Drops the rows of
 /// incomplete rounds, since they could belong to any of these standbys.
-pub(super) fn separate(samples: &mut Vec<Sample>, warnings: &mut Vec<String>) {
+pub(super) fn split_shared_identities(samples: &mut Vec<Sample>, warnings: &mut Vec<String>) {
     let mut identities = Vec::new();
     for Sample { identity, .. } in &*samples {
-        if identity.address_and_pid[1].is_none() && !identities.contains(identity) {
+        if identity.pid.is_none() && !identities.contains(identity) {
             identities.push(identity.clone());
         }
     }
@@ -41,15 +43,18 @@ pub(super) fn separate(samples: &mut Vec<Sample>, warnings: &mut Vec<String>) {
         if rows.len() < SAMPLES_MIN {
             continue;
         }
-        let name = identity
-            .name
-            .as_ref()
-            .map_or("walreceiver", |_| rows[0].standby.name())
-            .to_owned();
-        let has_address = identity.address_and_pid[0].is_some();
+        let name = match identity.name {
+            Some(_) => rows[0].standby.name().to_owned(),
+            None => "walreceiver".to_owned(),
+        };
+        let has_address = identity.address.is_some();
+        // The column that would tell these standbys apart.
         let column = if has_address { "pid" } else { "client_addr" };
         let per_round = rows_per_round(&rows);
-        let period = period_of(&rows).filter(|_| per_round.is_none_or(|count| count == 1));
+        let period = match per_round {
+            None | Some(1) => alternation_period(&rows),
+            Some(_) => None,
+        };
         let Some(count) = period.or(per_round) else {
             if !has_address {
                 warnings.push(format!("all rows of {} count as one standby. If several have that name, add {column} to the query", quoted(&name)));
@@ -57,7 +62,8 @@ pub(super) fn separate(samples: &mut Vec<Sample>, warnings: &mut Vec<String>) {
             continue;
         };
         let mut left_out = 0;
-        for round in rows.chunk_by_mut(|one, next| period.is_some() || one.round == next.round) {
+        // With a period, the rounds are ignored, and all rows are one chunk.
+        for round in rows.chunk_by_mut(|a, b| period.is_some() || a.round == b.round) {
             if period.is_none() && round.len() != count {
                 left_out += round.len();
                 continue;
@@ -69,6 +75,7 @@ pub(super) fn separate(samples: &mut Vec<Sample>, warnings: &mut Vec<String>) {
                 }
             }
         }
+        // Only the rows of incomplete rounds still have the old identity.
         samples.retain(|row| row.identity != identity);
         let name = quoted(&name);
         if count > 1 {
@@ -80,9 +87,43 @@ pub(super) fn separate(samples: &mut Vec<Sample>, warnings: &mut Vec<String>) {
     }
 }
 
-/// How many rows most rounds have. `None` if the text does not show its rounds.
+/// Replaces the rows of each standby that has enough of them by their median.
+pub(super) fn merge_by_standby(rows: &[Sample]) -> Vec<Standby> {
+    let (mut standbys, mut merged) = (Vec::new(), Vec::new());
+    for row in rows {
+        let identity = &row.identity;
+        if merged.contains(&identity) {
+            continue;
+        }
+        let group = rows.iter().filter(|other| other.identity == *identity);
+        if group.clone().count() < SAMPLES_MIN {
+            standbys.push(row.standby.clone());
+            continue;
+        }
+        merged.push(identity);
+        let mut samples_us = Vec::from_iter(group.filter_map(|sample| sample.standby.lags_us));
+        // The view repeats its last measurement until the next write.
+        samples_us.dedup();
+        let median_us = |column: usize| {
+            let mut column_us = Vec::from_iter(samples_us.iter().map(|lags_us| lags_us[column]));
+            percentile(&mut column_us, 50)
+        };
+        let name = match (&identity.name, &identity.pid, identity.position) {
+            (None, None, None) => "any unnamed standby",
+            _ => &row.standby.name,
+        };
+        standbys.push(Standby {
+            name: name.to_owned(),
+            lags_us: (!samples_us.is_empty()).then(|| [0, 1, 2].map(median_us)),
+            samples_us,
+        });
+    }
+    standbys
+}
+
+/// Returns the most common number of rows in a round. `None` if the text does not show its rounds.
 fn rows_per_round(rows: &[&mut Sample]) -> Option<usize> {
-    let rounds = rows.chunk_by(|one, next| one.round == next.round);
+    let rounds = rows.chunk_by(|a, b| a.round == b.round);
     let sizes = Vec::from_iter(rounds.map(<[_]>::len));
     let frequency = |size: &usize| sizes.iter().filter(|other| *other == size).count();
     (1..=STANDBYS_MAX.max(sizes.len()))
@@ -90,18 +131,18 @@ fn rows_per_round(rows: &[&mut Sample]) -> Option<usize> {
         .filter(|size| frequency(size) > 1)
 }
 
-/// Without rounds: the number of standbys whose rows take turns, if one of them is clearly slower than another.
-fn period_of(rows: &[&mut Sample]) -> Option<usize> {
-    let gap = |period: usize| {
+/// For text without rounds: returns how many standbys alternate in the rows, if one of them is clearly slower than another.
+fn alternation_period(rows: &[&mut Sample]) -> Option<usize> {
+    let has_clear_gap = |period: usize| {
         let (mut slowest_us, mut fastest_us) = (0, u64::MAX);
         for first in 0..period {
-            let own = rows[first..].iter().step_by(period);
-            let mut lags_us =
-                Vec::from_iter(own.map(|row| row.standby.lags_us.unwrap_or_default()[2]));
+            let standby_rows = rows[first..].iter().step_by(period);
+            let lags_us = standby_rows.map(|row| row.standby.lags_us.unwrap_or_default());
+            let mut lags_us = Vec::from_iter(lags_us.map(|[_, _, replay_us]| replay_us));
             slowest_us = slowest_us.max(percentile(&mut lags_us, 10));
             fastest_us = fastest_us.min(percentile(&mut lags_us, 90));
         }
         slowest_us / 2 > fastest_us
     };
-    (2..=STANDBYS_MAX.min(2 * rows.len() / SAMPLES_MIN)).find(|period| gap(*period))
+    (2..=STANDBYS_MAX.min(2 * rows.len() / SAMPLES_MIN)).find(|period| has_clear_gap(*period))
 }

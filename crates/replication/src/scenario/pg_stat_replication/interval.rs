@@ -1,4 +1,4 @@
-//! PostgreSQL's type `interval`, as its clients print it.
+//! Parses PostgreSQL's `interval` type, in the formats that its clients print.
 
 const SECOND_US: u64 = 1_000_000;
 const MINUTE_US: u64 = 60 * SECOND_US;
@@ -7,18 +7,18 @@ const DAY_US: u64 = 24 * HOUR_US;
 
 /// Reads `00:00:00.000512`, `1 day 02:03:04`, `@ 1 min 0.5 secs` or `PT0.5S` into microseconds. A number alone is in
 /// seconds, as PostgreSQL reads it.
-pub fn us(text: &str) -> Option<u64> {
+pub fn parse_us(text: &str) -> Option<u64> {
     if let Some(iso) = text.strip_prefix("PT") {
-        return iso_8601(iso);
+        return parse_iso_8601(iso);
     }
     let mut words = text.trim_start_matches('@').split_whitespace().peekable();
     words.peek()?;
     let mut sum: u64 = 0;
     while let Some(word) = words.next() {
         let us = if word.contains(':') {
-            clock(word)?
+            parse_clock(word)?
         } else {
-            scaled(word, words.next().map_or(Some(SECOND_US), unit_us)?)?
+            parse_scaled(word, words.next().map_or(Some(SECOND_US), unit_us)?)?
         };
         sum = sum.checked_add(us)?;
     }
@@ -27,11 +27,11 @@ pub fn us(text: &str) -> Option<u64> {
 
 /// Whether a cell is a whole number above 0 without a unit: `56`, `56.0`, `16,384` or `1.6E+07`.
 pub fn may_be_a_count(cell: &str) -> bool {
-    let has_thousands = cell
+    let has_thousands_separator = cell
         .split_once(',')
         .is_some_and(|(_, last)| last.len() == 3);
-    scaled(cell, SECOND_US)
-        .is_some_and(|us| us >= SECOND_US && (us % SECOND_US == 0 || has_thousands))
+    parse_scaled(cell, SECOND_US)
+        .is_some_and(|us| us >= SECOND_US && (us % SECOND_US == 0 || has_thousands_separator))
 }
 
 fn unit_us(word: &str) -> Option<u64> {
@@ -46,26 +46,31 @@ fn unit_us(word: &str) -> Option<u64> {
     })
 }
 
-fn clock(word: &str) -> Option<u64> {
+/// Parses `HH:MM:SS`, with optional decimals.
+fn parse_clock(word: &str) -> Option<u64> {
     let (hours, rest) = word.split_once(':')?;
     let (minutes, seconds) = rest.split_once(':')?;
-    let us = scaled(hours, HOUR_US)?.checked_add(scaled(minutes, MINUTE_US)?)?;
-    us.checked_add(scaled(seconds, SECOND_US)?)
+    let us = parse_scaled(hours, HOUR_US)?.checked_add(parse_scaled(minutes, MINUTE_US)?)?;
+    us.checked_add(parse_scaled(seconds, SECOND_US)?)
 }
 
-fn iso_8601(mut rest: &str) -> Option<u64> {
+/// Parses what follows `PT`, such as `1H2M0.5S`.
+fn parse_iso_8601(mut rest: &str) -> Option<u64> {
     let mut sum: Option<u64> = None;
     for (letter, unit_us) in [('H', HOUR_US), ('M', MINUTE_US), ('S', SECOND_US)] {
         if let Some((number, after)) = rest.split_once(letter) {
-            sum = Some(sum.unwrap_or(0).checked_add(scaled(number, unit_us)?)?);
+            sum = Some(
+                sum.unwrap_or(0)
+                    .checked_add(parse_scaled(number, unit_us)?)?,
+            );
             rest = after;
         }
     }
-    sum.filter(|_| rest.is_empty())
+    if rest.is_empty() { sum } else { None }
 }
 
-/// A number such as `0.0025`, `0,0025` or `2.5E-03`, times its unit. What is less than 1 then is dropped.
-pub fn scaled(number: &str, unit: u64) -> Option<u64> {
+/// Parses a decimal such as `0.0025`, `0,0025` or `2.5E-03`, multiplies it by `unit`, and rounds down.
+pub fn parse_scaled(number: &str, unit: u64) -> Option<u64> {
     let (mantissa, exponent) = number.split_once(['e', 'E']).unwrap_or((number, "0"));
     let exponent: i8 = exponent.parse().ok()?;
     let (whole, fraction) = mantissa.split_once(['.', ',']).unwrap_or((mantissa, ""));
@@ -78,10 +83,7 @@ pub fn scaled(number: &str, unit: u64) -> Option<u64> {
     let point = (zeros.len() + whole.len()).checked_add_signed(exponent.into())?;
     let (whole, fraction) = padded.split_at(point);
     let digits = fraction.bytes().rev().map(|digit| u64::from(digit - b'0'));
-    let part = digits.fold(0, |part, digit| (part + digit * unit) / 10);
-    whole
-        .parse::<u64>()
-        .ok()?
-        .checked_mul(unit)?
-        .checked_add(part)
+    let scaled_fraction = digits.fold(0, |carry, digit| (carry + digit * unit) / 10);
+    let scaled_whole = whole.parse::<u64>().ok()?.checked_mul(unit)?;
+    scaled_whole.checked_add(scaled_fraction)
 }

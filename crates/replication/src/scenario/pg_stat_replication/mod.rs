@@ -1,4 +1,4 @@
-//! From pasted rows of PostgreSQL's `pg_stat_replication` to the lag in its three places.
+//! Parses pasted rows of PostgreSQL's `pg_stat_replication`, and splits each standby's lag into unsent, on the wire and unapplied.
 //!
 //! PostgreSQL measures each lag at the primary, so each includes the way back. With the round trip time RTT:
 //!
@@ -40,7 +40,7 @@ pub const QUERY: &str = "SELECT application_name, client_addr, write_lag, flush_
 /// The longest text that is read.
 pub const BYTES_MAX: usize = 100_000;
 
-/// Why a row has no lags, and what to do.
+/// The explanation for a row without lags.
 #[doc(hidden)]
 pub const EMPTY: &str =
     msg!("PostgreSQL shows a lag only while there are writes, and only to members of pg_monitor");
@@ -52,14 +52,14 @@ const ASSUMED_ROUND_TRIP_US_MAX: u64 = 300_000;
 /// The longest lag that a scenario can have.
 const LAG_US_MAX: u64 = *super::limits::LAG_MS.end() as u64 * 1000;
 
-/// The columns that matter, in the order of the view.
-const COLUMNS: [&str; 3] = ["write_lag", "flush_lag", "replay_lag"];
+/// The lag columns, in the order of the view.
+const LAG_COLUMNS: [&str; 3] = ["write_lag", "flush_lag", "replay_lag"];
 
 /// One row, or the median of many.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Standby {
     name: String,
-    /// Those of [`COLUMNS`], unless one of them is empty.
+    /// The values of [`LAG_COLUMNS`]. `None` if one of them is empty.
     lags_us: Option<[u64; 3]>,
     /// The measurements that `lags_us` is the median of. Empty for a single row.
     samples_us: Vec<[u64; 3]>,
@@ -69,7 +69,7 @@ pub struct Standby {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct StandbyLag {
-    /// How much later the standby shows a write.
+    /// The total lag: how much later the standby shows a write.
     pub whole_us: u64,
     /// The part at the primary.
     pub unsent_us: u64,
@@ -79,9 +79,9 @@ pub struct StandbyLag {
     pub unapplied_us: u64,
     /// The round trip time that these follow from.
     pub round_trip_us: u64,
-    /// The one that was given, if one was. It can't be longer than `write_lag`.
+    /// The round trip time that the caller gave, if any. `round_trip_us` is capped at `write_lag`, so it may be shorter.
     given_round_trip_us: Option<u64>,
-    /// How it varies, if there are enough measurements.
+    /// How the lag varies, if there are enough measurements.
     #[doc(hidden)]
     pub spread: Option<LagSpread>,
 }
@@ -96,7 +96,7 @@ pub fn read(pasted: &str) -> Result<Vec<Standby>, String> {
     Ok(rows.into_iter().map(|sample| sample.standby).collect())
 }
 
-/// The same, with a warning for each row that is left out, and if the lags may be bytes or names are ambiguous. If a
+/// Like [`read`], with a warning for each row that is left out, and if the lags may be bytes or names are ambiguous. If a
 /// standby has at least [`SAMPLES_MIN`] rows, their median replaces them.
 ///
 /// # Errors
@@ -105,49 +105,51 @@ pub fn read(pasted: &str) -> Result<Vec<Standby>, String> {
 pub fn read_with_warnings(pasted: &str) -> Result<(Vec<Standby>, Vec<String>), String> {
     let mut warnings = Vec::new();
     let mut rows = read_rows(pasted, &mut warnings)?;
-    identity::separate(&mut rows, &mut warnings);
-    Ok((spread::merged(&rows), warnings))
+    identity::split_shared_identities(&mut rows, &mut warnings);
+    Ok((identity::merge_by_standby(&rows), warnings))
 }
 
 fn read_rows(pasted: &str, warnings: &mut Vec<String>) -> Result<Vec<Sample>, String> {
     if pasted.len() > BYTES_MAX {
         return Err(format!("the text is too long: at most {BYTES_MAX} bytes"));
     }
-    let rows = rows::of(&text::file::tidy(pasted))?;
-    let (mut standbys, mut question) = (Vec::new(), None);
+    let rows = rows::parse(&text::file::tidy(pasted))?;
+    let (mut samples, mut unit_warning) = (Vec::new(), None);
     let mut round = 0;
     for (row, number) in rows.iter().zip(1..) {
         round += usize::from(row.starts_round);
         // The first row has nothing above it to sum up.
-        if let Some(label) = row.summary_label().filter(|_| number > 1) {
+        if number > 1
+            && let Some(label) = row.summary_label()
+        {
             let label = text::escape::quoted(label);
             warnings.push(format!("row {number} is left out, because {label} names a summary of other rows. If it is a standby, rename it"));
         } else {
-            let (identity, standby) = Standby::of(row, number)?;
-            standbys.push(Sample {
+            let (identity, standby) = Standby::from_row(row, number)?;
+            samples.push(Sample {
                 identity,
                 round,
                 standby,
             });
-            question = question.or_else(|| ask_about_bytes(row, number));
+            unit_warning = unit_warning.or_else(|| bytes_warning(row, number));
         }
     }
-    warnings.extend(question);
-    if standbys.is_empty() {
+    warnings.extend(unit_warning);
+    if samples.is_empty() {
         return Err(format!("there is no row. Run this on the primary: {QUERY}"));
     }
-    if standbys
+    if samples
         .iter()
         .all(|sample| sample.standby.lags_us.is_none())
     {
         return Err(format!("each row has an empty lag. {EMPTY}"));
     }
-    Ok(standbys)
+    Ok(samples)
 }
 
-/// Many monitoring queries give the results of `pg_wal_lsn_diff` the names of the view's own columns.
-fn ask_about_bytes(row: &rows::StandbyRow, number: usize) -> Option<String> {
-    let mut cells = COLUMNS
+/// Warns if a lag looks like a byte count. Many monitoring queries give results of `pg_wal_lsn_diff` the names of the lag columns.
+fn bytes_warning(row: &rows::StandbyRow, number: usize) -> Option<String> {
+    let mut cells = LAG_COLUMNS
         .into_iter()
         .filter_map(|column| Some((column, row.cell(column)?)));
     let (column, cell) = cells.find(|(_, cell)| interval::may_be_a_count(cell))?;
@@ -155,14 +157,14 @@ fn ask_about_bytes(row: &rows::StandbyRow, number: usize) -> Option<String> {
         "row {number}, {column}: is {} a number of bytes, as from pg_wal_lsn_diff? It is read as {}. \
          Bytes don't tell a lag in time. To get the times, run: {QUERY}",
         text::phrase::cut(cell, 40),
-        duration(interval::us(cell)?)
+        duration(interval::parse_us(cell)?)
     ))
 }
 
 impl Standby {
-    fn of(row: &rows::StandbyRow, number: usize) -> Result<(StandbyIdentity, Self), String> {
+    fn from_row(row: &rows::StandbyRow, number: usize) -> Result<(StandbyIdentity, Self), String> {
         let mut lags_us = Some([0; 3]);
-        for (place, column) in COLUMNS.into_iter().enumerate() {
+        for (index, column) in LAG_COLUMNS.into_iter().enumerate() {
             let cell = row.cell(column);
             let cell =
                 cell.ok_or_else(|| format!("row {number} has no column {column}. Run: {QUERY}"))?;
@@ -170,14 +172,14 @@ impl Standby {
                 lags_us = None;
                 continue;
             }
-            let us = interval::us(cell).ok_or_else(|| {
+            let us = interval::parse_us(cell).ok_or_else(|| {
                 let cell = text::escape::quoted(&text::phrase::cut(cell, 40));
                 format!("row {number}, {column}: {cell} is not allowed: an interval, such as 00:00:00.000512")
             })?;
-            lags_us.iter_mut().for_each(|lags_us| lags_us[place] = us);
+            lags_us.iter_mut().for_each(|lags_us| lags_us[index] = us);
         }
         // Beside a decimal point, a comma may mark thousands.
-        let lags = String::from_iter(COLUMNS.iter().filter_map(|column| row.cell(column)));
+        let lags = String::from_iter(LAG_COLUMNS.iter().filter_map(|column| row.cell(column)));
         if lags.contains('.') && lags.contains(',') {
             return Err(format!(
                 "row {number} has lags with a point and with a comma. Write a point before the decimals, and nothing after the thousands"
@@ -189,35 +191,31 @@ impl Standby {
             .into_iter()
             .flatten()
             .find(|name| !rows::is_null(name) && *name != "walreceiver");
+        let non_null = |column| row.cell(column).filter(|cell| !rows::is_null(cell));
         let identity = StandbyIdentity {
             name: name.map(str::to_owned),
-            address_and_pid: ["client_addr", "pid"].map(|column| {
-                row.cell(column)
-                    .filter(|cell| !rows::is_null(cell))
-                    .map(str::to_owned)
-            }),
+            address: non_null("client_addr").map(str::to_owned),
+            pid: non_null("pid").map(str::to_owned),
             position: None,
         };
         let name = name.map_or_else(
             || format!("standby {number}"),
             |name| text::phrase::cut(name, 63),
         );
-        Ok((
-            identity,
-            Self {
-                name,
-                lags_us,
-                samples_us: Vec::new(),
-            },
-        ))
+        let standby = Self {
+            name,
+            lags_us,
+            samples_us: Vec::new(),
+        };
+        Ok((identity, standby))
     }
 
-    /// Its `application_name`, or else its address or its number. This is the user's text.
+    /// Returns the `application_name`, or else the address or the row's number. This is the user's text.
     pub fn name(&self) -> &str {
         &self.name
     }
 
-    /// Its lag, unless the row has none. The view does not show the round trip time, but `ping` does.
+    /// Returns the lag, unless the row has none. The view does not show the round trip time, but `ping` does.
     pub fn lag(&self, given_round_trip_us: Option<u64>) -> Option<StandbyLag> {
         let [write_us, flush_us, replay_us] = self.lags_us?;
         let round_trip_us = write_us.min(given_round_trip_us.unwrap_or(ASSUMED_ROUND_TRIP_US_MAX));
@@ -232,13 +230,15 @@ impl Standby {
             unapplied_us: replay_us.saturating_sub(flush_us),
             round_trip_us,
             given_round_trip_us,
-            spread: LagSpread::of(self.samples_us.iter().copied().map(whole_us).collect()),
+            spread: LagSpread::from_samples(
+                self.samples_us.iter().copied().map(whole_us).collect(),
+            ),
         })
     }
 }
 
 impl StandbyLag {
-    /// The three places in words, each with its part.
+    /// Returns the three parts of the lag, each with its label.
     pub fn places(&self) -> [(&'static str, u64); 3] {
         [
             (tr!("not sent yet"), self.unsent_us),
@@ -304,6 +304,6 @@ impl StandbyLag {
 #[doc(hidden)]
 pub fn round_trip_us(ms: &str) -> Result<u64, &'static str> {
     let ms = ms.trim().trim_end_matches("ms").trim_end();
-    let us = interval::scaled(ms, 1000).filter(|us| *us <= LAG_US_MAX);
+    let us = interval::parse_scaled(ms, 1000).filter(|us| *us <= LAG_US_MAX);
     us.ok_or("0 to 60000 ms, decimals")
 }

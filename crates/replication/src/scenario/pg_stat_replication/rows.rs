@@ -1,15 +1,25 @@
-//! Finds the rows in what was copied from a terminal or from a database client.
+//! Splits text that was copied from a terminal or a database client into rows and named cells.
+//!
+//! Accepts tables (psql's formats, CSV, tabs) with or without a header, psql's expanded records (`\x`), and JSON. Prompts, the
+//! query and psql's status lines are skipped. A "round" is one repetition of the query by `\watch`.
 
 use std::net::IpAddr;
 
 use serde_json::Value as Json;
 
-use super::{COLUMNS, QUERY, interval};
+use super::{LAG_COLUMNS, QUERY, interval};
 use crate::scenario::read::reader;
 
-/// What spreadsheets call a row that sums up the others, in small letters and without blanks.
-const SUMMARIES: &str = "total totals subtotal grandtotal sum average avg mean median minimum maximum \
+/// What spreadsheets call a row that sums up the others, in lower case and without spaces.
+const SUMMARY_LABELS: &str = "total totals subtotal grandtotal sum average avg mean median minimum maximum \
     summe gesamt ergebnis gesamtergebnis mittelwert suma promedio totalgeneral somme moyenne totale 合计 总计 汇总 平均值 合計";
+
+/// The most columns of a table without borders.
+const COLUMNS_MAX: usize = 64;
+
+// The column indices of `application_name` and `sync_state` in the full view, since PostgreSQL 10.
+const NAME_INDEX: usize = 3;
+const STATE_INDEX: usize = 18;
 
 /// One row of the view.
 pub struct StandbyRow {
@@ -25,17 +35,22 @@ impl StandbyRow {
         found.map(|(_, cell)| cell.as_str())
     }
 
-    /// Its label, if that names a total or an average. A row with an address is a standby, whatever its name is.
+    /// Returns the row's label if it names a total or an average. A row with an address is a standby, whatever its name is.
     pub fn summary_label(&self) -> Option<&str> {
         let is_label = |cell: &str| {
             let label = cell.replace([' ', ':', '*'], "").to_lowercase();
-            SUMMARIES.split_whitespace().any(|known| known == label)
+            SUMMARY_LABELS
+                .split_whitespace()
+                .any(|known| known == label)
         };
         let first = self.cells.first().map(|(_, cell)| cell.as_str());
         let mut labels = first.into_iter().chain(self.cell("application_name"));
         let address = self.cell("client_addr");
         let has_address = address.is_some_and(|cell| !is_null(cell) && !is_label(cell));
-        labels.find(|cell| !has_address && is_label(cell))
+        if has_address {
+            return None;
+        }
+        labels.find(|cell| is_label(cell))
     }
 }
 
@@ -45,45 +60,46 @@ pub fn is_null(cell: &str) -> bool {
     matches!(bare, "" | "\\N" | "∅" | "¤" | "␀") || bare.eq_ignore_ascii_case("null")
 }
 
-pub fn of(pasted: &str) -> Result<Vec<StandbyRow>, String> {
-    if COLUMNS.iter().any(|column| {
+/// Detects the format, and returns the rows.
+pub fn parse(pasted: &str) -> Result<Vec<StandbyRow>, String> {
+    if LAG_COLUMNS.iter().any(|column| {
         pasted.contains(&format!("\"{column}\":")) || pasted.contains(&format!("\"{column}\" :"))
     }) {
-        return of_json(pasted);
+        return parse_json(pasted);
     }
     let (mut lines, mut gaps) = (Vec::new(), Vec::new());
-    let mut round_marks = Vec::new();
+    // The numbers of the lines that separate two rounds.
+    let mut round_breaks = Vec::new();
     for (text, number) in pasted.lines().zip(1..) {
-        let line = Line::of(text, number).split_at_gaps(text, &gaps);
-        if is_rule(text) {
-            gaps = gaps_in(text);
-        } else if !is_decoration(text) && !is_remark(text, &line) {
+        let line = Line::parse(text, number).split_at_gaps(text, &gaps);
+        let is_first_record = text.contains("[ RECORD 1 ]") || text.trim() == "* Record 1";
+        if is_ruler(text) {
+            gaps = column_gaps(text);
+        } else if !is_decoration(text) && !is_status_line(text, &line) {
             lines.push(line);
-        } else if !is_decoration(text)
-            || text.contains("[ RECORD 1 ]")
-            || text.trim() == "* Record 1"
-        {
-            round_marks.push(number);
+        } else if !is_decoration(text) || is_first_record {
+            round_breaks.push(number);
         }
     }
     if lines.iter().any(Line::is_expanded_lag) {
-        Ok(of_records(&lines, &round_marks))
+        Ok(parse_records(&lines, &round_breaks))
     } else {
-        of_table(&lines)
+        parse_table(&lines)
     }
 }
 
-fn is_rule(line: &str) -> bool {
-    let is_drawn = |sign: char| "-+=|: ".contains(sign) || ('─'..='╿').contains(&sign);
-    line.trim().chars().all(is_drawn) && line.contains(['-', '─', '=', '═'])
+/// Whether a line is a horizontal rule, such as `-----+-----`.
+fn is_ruler(line: &str) -> bool {
+    let is_border = |c: char| "-+=|: ".contains(c) || ('─'..='╿').contains(&c);
+    line.trim().chars().all(is_border) && line.contains(['-', '─', '=', '═'])
 }
 
-/// With `border=0`, only the gaps in the rule show where the columns are. Each gap is the place of a character.
-fn gaps_in(rule: &str) -> Vec<usize> {
-    let is_borderless = !rule.starts_with(' ') && rule.chars().all(|it| "-─ ".contains(it));
-    let signs = rule.trim_end().chars().enumerate();
-    let gaps = signs.filter(|(_, sign)| is_borderless && *sign == ' ');
-    gaps.map(|(place, _)| place).collect()
+/// Returns the character indices of the spaces in a ruler. With `border=0`, only these show where the columns are.
+fn column_gaps(ruler: &str) -> Vec<usize> {
+    let is_borderless = !ruler.starts_with(' ') && ruler.chars().all(|c| "-─ ".contains(c));
+    let chars = ruler.trim_end().chars().enumerate();
+    let gaps = chars.filter(|(_, c)| is_borderless && *c == ' ');
+    gaps.map(|(index, _)| index).collect()
 }
 
 /// Whether a line is blank, a prompt, the query, or the heading of a record.
@@ -95,23 +111,23 @@ fn is_decoration(line: &str) -> bool {
         .any(|end| first.ends_with(end));
     let is_query = first.eq_ignore_ascii_case("select") || line.contains("pg_stat_replication");
     // A spreadsheet saves an empty row as its separators.
-    let is_blank = line.chars().all(|sign| ",;".contains(sign));
+    let is_blank = line.chars().all(|c| ",;".contains(c));
     let is_heading = line.contains("[ RECORD ") || line.starts_with("* Record ");
     is_blank || is_heading || is_prompt || is_query || line.starts_with("^C")
 }
 
-/// Whether psql says something here. Each language has other words, so only the shape counts: `(2 rows)` and the title of
-/// `\watch` end with a number in brackets, `Time: 1.2 ms` has a label and a number, and the rest are sentences.
-fn is_remark(text: &str, line: &Line) -> bool {
+/// Whether a line is a message from psql. The wording depends on the language, so only the shape counts: `(2 rows)` and the title
+/// of `\watch` end with a number in brackets, `Time: 1.2 ms` has a label and a number, and the rest are sentences.
+fn is_status_line(text: &str, line: &Line) -> bool {
     let text = text.trim();
-    let is_lag = |word: &&str| word.contains([':', 'T']) && interval::us(word).is_some();
+    let is_lag = |word: &&str| word.contains([':', 'T']) && interval::parse_us(word).is_some();
     let filled = line.cells.iter().filter(|cell| !cell.is_empty()).count();
     let has_cells = text.contains(['|', '│']) || (line.separator != ' ' && filled > 2);
     let has_lags = text.split_whitespace().filter(is_lag).count() > 1;
-    if has_cells || has_lags || line.cells.iter().any(|cell| is_read_column(cell)) {
+    if has_cells || has_lags || line.cells.iter().any(|cell| is_known_column(cell)) {
         return false;
     }
-    let is_digit = |sign: char| sign.is_ascii_digit();
+    let is_digit = |c: char| c.is_ascii_digit();
     let bracket = text.strip_suffix([')', '）']);
     let bracket = bracket.and_then(|rest| rest.rsplit_once(['(', '（']));
     let labelled = text.split_once([':', '：']);
@@ -124,7 +140,7 @@ fn is_remark(text: &str, line: &Line) -> bool {
 }
 
 /// Each innermost object is a row, whatever is around it.
-fn of_json(pasted: &str) -> Result<Vec<StandbyRow>, String> {
+fn parse_json(pasted: &str) -> Result<Vec<StandbyRow>, String> {
     // psql ends a line with `+` if its cell goes on.
     let lines = pasted
         .lines()
@@ -147,42 +163,42 @@ fn of_json(pasted: &str) -> Result<Vec<StandbyRow>, String> {
     objects.into_iter().zip(1..).map(row).collect()
 }
 
-/// Each with whether it is the first of an array. The last one may lack its end. Braces in a string don't count.
+/// Returns each innermost JSON object, and whether it is the first of an array. The last may be cut off. Braces in strings are
+/// ignored.
 fn innermost_objects(text: &str) -> Vec<(&str, bool)> {
-    let is_first = |begin: usize| text[..begin].trim_end().ends_with('[');
-    let (mut objects, mut begin) = (Vec::new(), None);
+    let is_first = |start: usize| text[..start].trim_end().ends_with('[');
+    let (mut objects, mut start) = (Vec::new(), None);
     let (mut depth, mut is_quoted, mut is_escaped) = (0_usize, false, false);
-    for (at, byte) in text.bytes().enumerate() {
+    for (index, byte) in text.bytes().enumerate() {
         match byte {
             _ if is_escaped => is_escaped = false,
             b'\\' => is_escaped = is_quoted,
             b'"' if depth > 0 => is_quoted = !is_quoted,
-            b'{' if !is_quoted => (depth, begin) = (depth + 1, Some(at)),
+            b'{' if !is_quoted => (depth, start) = (depth + 1, Some(index)),
             b'}' if !is_quoted => {
                 depth = depth.saturating_sub(1);
                 objects.extend(
-                    begin
+                    start
                         .take()
-                        .map(|begin| (&text[begin..=at], is_first(begin))),
+                        .map(|start| (&text[start..=index], is_first(start))),
                 );
             }
             _ => {}
         }
     }
-    objects.extend(begin.map(|begin| (&text[begin..], is_first(begin))));
+    objects.extend(start.map(|start| (&text[start..], is_first(start))));
     objects
 }
 
-/// With `\x`, each line has a column and its cell. A column that comes again begins the next row.
-/// `round_marks` are the numbers of the lines that stand between two rounds.
-fn of_records(lines: &[Line], mut round_marks: &[usize]) -> Vec<StandbyRow> {
+/// Parses the output of `\x`, where each line has a column name and a value. A repeated column begins the next row.
+fn parse_records(lines: &[Line], mut round_breaks: &[usize]) -> Vec<StandbyRow> {
     let mut rows: Vec<StandbyRow> = Vec::new();
     for line in lines {
         let Some((column, cell)) = line.as_pair() else {
             continue;
         };
-        let passed = round_marks.partition_point(|mark| *mark < line.number);
-        round_marks = &round_marks[passed..];
+        let passed = round_breaks.partition_point(|number| *number < line.number);
+        round_breaks = &round_breaks[passed..];
         let pair = (column.to_owned(), cell.to_owned());
         match rows.last_mut() {
             Some(row) if row.cell(column).is_none() => row.cells.push(pair),
@@ -195,8 +211,9 @@ fn of_records(lines: &[Line], mut round_marks: &[usize]) -> Vec<StandbyRow> {
     rows
 }
 
-fn of_table(lines: &[Line]) -> Result<Vec<StandbyRow>, String> {
+fn parse_table(lines: &[Line]) -> Result<Vec<StandbyRow>, String> {
     let mut last_number = 0;
+    // A row starts a round if lines were skipped before it.
     let mut row = |line: &Line, cells| StandbyRow {
         cells,
         starts_round: std::mem::replace(&mut last_number, line.number) + 1 < line.number,
@@ -204,7 +221,7 @@ fn of_table(lines: &[Line]) -> Result<Vec<StandbyRow>, String> {
     let Some(first) = lines.iter().position(Line::is_header) else {
         return lines
             .iter()
-            .map(|line| Ok(row(line, line.without_header()?)))
+            .map(|line| Ok(row(line, line.guess_columns()?)))
             .collect();
     };
     let mut header = &lines[first];
@@ -232,6 +249,7 @@ fn of_table(lines: &[Line]) -> Result<Vec<StandbyRow>, String> {
     Ok(rows)
 }
 
+/// A line of the text, split into cells.
 struct Line {
     number: usize,
     separator: char,
@@ -239,20 +257,20 @@ struct Line {
 }
 
 impl Line {
-    fn of(line: &str, number: usize) -> Self {
+    fn parse(line: &str, number: usize) -> Self {
         let separators = ['\t', '|', '│', ',', ';'].into_iter();
         let separator = separators
-            .filter(|sign| *sign != ',' || !has_only_decimal_commas(line))
-            .find(|sign| outside_quotes(line, *sign).nth(1).is_some())
+            .filter(|c| *c != ',' || !has_only_decimal_commas(line))
+            .find(|c| split_outside_quotes(line, *c).nth(1).is_some())
             .unwrap_or(' ');
-        let cells =
-            outside_quotes(line, separator).map(|cell| cell.trim().trim_matches(['"', '║']).trim());
+        let cells = split_outside_quotes(line, separator)
+            .map(|cell| cell.trim().trim_matches(['"', '║']).trim());
         let cells = cells.filter(|cell| separator != ' ' || !cell.is_empty());
         let mut cells: Vec<String> = cells.map(str::to_owned).collect();
         // With `\x` and `border=0`, the cell is all that follows its column.
         if let [column, rest @ ..] = &cells[..]
             && separator == ' '
-            && is_read_column(column)
+            && is_known_column(column)
             && !rest.iter().any(|cell| is_lag_column(cell))
         {
             cells = vec![column.clone(), rest.join(" ")];
@@ -264,21 +282,21 @@ impl Line {
         }
     }
 
-    /// The same line with the cells between these gaps, if it is a row that has them all.
+    /// Splits the line again at the ruler's gaps, unless it is a header or has text in a gap.
     fn split_at_gaps(mut self, text: &str, gaps: &[usize]) -> Self {
-        let signs: Vec<char> = text.chars().collect();
-        let is_free = |gap: &usize| signs.get(*gap).is_none_or(|sign| *sign == ' ');
-        if !(1..COLUMNS_MAX).contains(&gaps.len()) || self.is_header() || !gaps.iter().all(is_free)
+        let chars: Vec<char> = text.chars().collect();
+        let is_blank = |gap: &usize| chars.get(*gap).is_none_or(|c| *c == ' ');
+        if !(1..COLUMNS_MAX).contains(&gaps.len()) || self.is_header() || !gaps.iter().all(is_blank)
         {
             return self;
         }
-        let mut begin = 0;
+        let mut start = 0;
         self.cells.clear();
-        for end in gaps.iter().copied().chain([signs.len()]) {
-            let end = end.min(signs.len());
-            let cell = String::from_iter(&signs[begin..end]);
+        for end in gaps.iter().copied().chain([chars.len()]) {
+            let end = end.min(chars.len());
+            let cell = String::from_iter(&chars[start..end]);
             self.cells.push(cell.trim().to_owned());
-            begin = end;
+            start = end;
         }
         self.separator = '|';
         self
@@ -303,17 +321,22 @@ impl Line {
             .is_some_and(|(column, cell)| is_lag_column(column) && !is_lag_column(cell))
     }
 
-    /// In a whole row, the lags come before `sync_priority` and `sync_state`. Any other row must have three intervals,
-    /// or end with three empty cells.
-    fn without_header(&self) -> Result<Vec<(String, String)>, String> {
+    /// Names the cells of a row without a header. In a row of the full view, the lags come just before `sync_priority` and
+    /// `sync_state`. Any other row must have three intervals, or end with three cells of which each is empty or an interval.
+    fn guess_columns(&self) -> Result<Vec<(String, String)>, String> {
         let cells = &self.cells[..];
         let is_interval =
-            |cell: &&String| cell.contains([':', ' ', 'T']) && interval::us(cell).is_some();
+            |cell: &&String| cell.contains([':', ' ', 'T']) && interval::parse_us(cell).is_some();
         let intervals: Vec<&String> = cells.iter().filter(is_interval).collect();
-        let is_split = |pair: &&[String]| {
-            is_interval(&&pair[0]) && interval::us(&pair.join(",")).is_some() && !pair[1].is_empty()
+        let is_split_decimal = |pair: &&[String; 2]| {
+            let [whole, fraction] = pair;
+            is_interval(&whole)
+                && interval::parse_us(&pair.join(",")).is_some()
+                && !fraction.is_empty()
         };
-        if self.separator == ',' && cells.windows(2).filter(is_split).count() == COLUMNS.len() {
+        if self.separator == ','
+            && cells.array_windows().filter(is_split_decimal).count() == LAG_COLUMNS.len()
+        {
             return Err(format!(
                 "line {}: commas separate both its columns and its decimals. Write a point before the decimals",
                 self.number
@@ -321,20 +344,20 @@ impl Line {
         }
         let is_state =
             |cell: &String| ["async", "potential", "sync", "quorum"].contains(&cell.as_str());
-        let whole = cells
+        let state_index = cells
             .iter()
             .rposition(is_state)
-            .filter(|state| *state >= STATE && self.separator != ' ');
-        let is_whole_view = cells.len() > STATE - 3 && cells.iter().any(is_state);
-        let is_name = |cell: &&String| !is_null(cell) && interval::us(cell).is_none();
-        let (name, lags) = match (whole, cells.last_chunk::<3>()) {
+            .filter(|state| *state >= STATE_INDEX && self.separator != ' ');
+        let is_whole_view = cells.len() > STATE_INDEX - 3 && cells.iter().any(is_state);
+        let is_name = |cell: &&String| !is_null(cell) && interval::parse_us(cell).is_none();
+        let (name, lags) = match (state_index, cells.last_chunk::<3>()) {
             (Some(state), _) => (
-                cells.get(state - STATE + NAME),
+                cells.get(state - STATE_INDEX + NAME_INDEX),
                 cells[state - 4..state - 1].iter().collect(),
             ),
             // Between spaces, empty cells are lost. But a whole row has none before its name.
             _ if intervals.len() == 3 && self.separator == ' ' && is_whole_view => {
-                (cells.get(NAME), intervals)
+                (cells.get(NAME_INDEX), intervals)
             }
             _ if intervals.len() == 3 => (cells.iter().find(is_name), intervals),
             (_, Some(last))
@@ -351,35 +374,28 @@ impl Line {
             }
         };
         let address = cells.iter().find(|cell| cell.parse::<IpAddr>().is_ok());
-        let named = COLUMNS
+        let named = LAG_COLUMNS
             .into_iter()
             .zip(lags)
             .chain(name.map(|name| ("application_name", name)))
             .chain(address.map(|address| ("client_addr", address)))
-            .chain(whole.map(|state| ("pid", &cells[state - STATE])));
+            .chain(state_index.map(|state| ("pid", &cells[state - STATE_INDEX])));
         Ok(named
             .map(|(column, cell)| (column.to_owned(), cell.clone()))
             .collect())
     }
 }
 
-/// The most columns of a table without borders.
-const COLUMNS_MAX: usize = 64;
-
-/// The places of `application_name` and `sync_state` in the view, since PostgreSQL 10.
-const NAME: usize = 3;
-const STATE: usize = 18;
-
-/// Dashboards write `write_lag` as "Write Lag".
+/// Whether a cell is the heading of a column. Dashboards write `write_lag` as "Write Lag".
 fn is_heading(cell: &str, column: &str) -> bool {
     cell.replace(' ', "_").eq_ignore_ascii_case(column)
 }
 
 fn is_lag_column(cell: &str) -> bool {
-    COLUMNS.iter().any(|column| is_heading(cell, column))
+    LAG_COLUMNS.iter().any(|column| is_heading(cell, column))
 }
 
-fn is_read_column(cell: &str) -> bool {
+fn is_known_column(cell: &str) -> bool {
     is_lag_column(cell) || is_heading(cell, "application_name")
 }
 
@@ -387,14 +403,15 @@ fn is_read_column(cell: &str) -> bool {
 fn has_only_decimal_commas(line: &str) -> bool {
     let mut words = line.split([';', ' ', '"']);
     line.trim().contains([';', ' '])
-        && words
-            .all(|word| !word.contains(',') || !word.ends_with(',') && interval::us(word).is_some())
+        && words.all(|word| {
+            !word.contains(',') || !word.ends_with(',') && interval::parse_us(word).is_some()
+        })
 }
 
-fn outside_quotes(line: &str, separator: char) -> impl Iterator<Item = &str> {
+fn split_outside_quotes(line: &str, separator: char) -> impl Iterator<Item = &str> {
     let mut is_quoted = false;
-    line.split(move |sign| {
-        is_quoted ^= sign == '"';
-        sign == separator && !is_quoted
+    line.split(move |c| {
+        is_quoted ^= c == '"';
+        c == separator && !is_quoted
     })
 }

@@ -1,10 +1,8 @@
-//! From many rows of one standby to its median lag and its jitter.
+//! Statistics over many measurements of one standby's lag: percentiles, and the jitter that fits them.
 
-use super::Standby;
-use super::identity::Sample;
 use crate::primitives::ordered::sort_by_key;
 
-/// Fewer rows say too little about the spread. They may also be different standbys with the same name.
+/// The fewest rows that are merged into one standby. Fewer say too little about the spread, and may be standbys that share a name.
 #[doc(hidden)]
 pub const SAMPLES_MIN: usize = 10;
 
@@ -27,7 +25,7 @@ pub struct LagSpread {
 }
 
 impl LagSpread {
-    pub(super) fn of(mut lags_us: Vec<u64>) -> Option<Self> {
+    pub(super) fn from_samples(mut lags_us: Vec<u64>) -> Option<Self> {
         (lags_us.len() >= SAMPLES_MIN).then(|| {
             let [min_us, median_us, p90_us, max_us] =
                 [0, 50, 90, 100].map(|percent| percentile(&mut lags_us, percent));
@@ -59,47 +57,7 @@ impl LagSpread {
     }
 }
 
-/// Replaces the rows of each standby that has enough of them by their median.
-pub(super) fn merged(rows: &[Sample]) -> Vec<Standby> {
-    let (mut standbys, mut done) = (Vec::new(), Vec::new());
-    for Sample {
-        identity,
-        standby: row,
-        ..
-    } in rows
-    {
-        if done.contains(&identity) {
-            continue;
-        }
-        let same = rows.iter().filter(|other| other.identity == *identity);
-        if same.clone().count() < SAMPLES_MIN {
-            standbys.push(row.clone());
-            continue;
-        }
-        done.push(identity);
-        let mut samples_us = Vec::from_iter(same.filter_map(|sample| sample.standby.lags_us));
-        // The view repeats its last measurement until the next write.
-        samples_us.dedup();
-        let median_us = |column: usize| {
-            percentile(
-                &mut Vec::from_iter(samples_us.iter().map(|lags_us| lags_us[column])),
-                50,
-            )
-        };
-        let name = match (&identity.name, &identity.address_and_pid) {
-            (None, [_, None]) if identity.position.is_none() => "any unnamed standby",
-            _ => &row.name,
-        };
-        standbys.push(Standby {
-            name: name.to_owned(),
-            lags_us: (!samples_us.is_empty()).then(|| [0, 1, 2].map(median_us)),
-            samples_us,
-        });
-    }
-    standbys
-}
-
-/// By the nearest rank. There must be a value.
+/// Sorts the values, and returns a percentile by the nearest-rank method. `values` must not be empty.
 pub(super) fn percentile(values: &mut Vec<u64>, percent: usize) -> u64 {
     sort_by_key(values, |value| (*value, 0));
     values[(values.len() * percent).div_ceil(100).saturating_sub(1)]

@@ -60,7 +60,7 @@ fn what_other_clients_show_is_read_too() {
     ] {
         assert_eq!(lags_us(pasted), [Some([512, 1500, 2_000_000])], "{pasted}");
     }
-    assert_eq!(interval::us("1 day 02:03:04"), Some(93_784_000_000));
+    assert_eq!(interval::parse_us("1 day 02:03:04"), Some(93_784_000_000));
 }
 
 #[test]
@@ -228,9 +228,9 @@ fn numbers_may_have_exponents_and_decimal_commas() {
         lags_us("write_lag, flush_lag, replay_lag\n1, 2, 3"),
         [Some([1_000_000, 2_000_000, 3_000_000])]
     );
-    assert_eq!(interval::us("1e-128"), Some(0));
+    assert_eq!(interval::parse_us("1e-128"), Some(0));
     for wrong in ["e3", "1e", "1e99", "1e999", "1,234.5", "1,2,3", "-1e-3"] {
-        assert_eq!(interval::us(wrong), None, "{wrong}");
+        assert_eq!(interval::parse_us(wrong), None, "{wrong}");
     }
 }
 

@@ -1,35 +1,37 @@
-//! Reads what applications do: `after`, `read_policy`, `pool`, and a write of what a client `saw`.
+//! Reads the fields that model application behaviour: hand-overs between clients (`after`), per-client routing (`read_policy`,
+//! `pool`), and writes of a value that the client has read (`saw`). A plain `saw` write, like a cache fill, is called a refill.
 //!
-//! The types of clients and steps are closed, so these fields stay in the document. They are checked once, and the
-//! methods here read them again.
+//! The types of clients and steps are closed, so these fields stay in the JSON document. [`finish`] validates them once, and the
+//! methods of [`Scenario`] here parse them again on demand.
 
 use serde_json::Value as Json;
 
-use super::reader::{At, Object, Read, ScenarioError, listed};
+use super::clients::known_key;
+use super::reader::{Input, Object};
 use super::reads;
-use super::settings::known_key;
 use crate::primitives::ids::{ClientId, KeyId, OpId, Value};
 use crate::primitives::promise::Promise;
+use crate::scenario::error::{ReadResult, ScenarioError};
 use crate::scenario::fields::{self, objects};
 use crate::scenario::{
     ClientOperation, Does, Handover, Intervention, Pool, ProtocolKind, ReadPolicy, Scenario, Step,
     limits,
 };
 
-const ONE_LEADER: &str = "only with the kind single_leader";
+const ONLY_SINGLE_LEADER: &str = "only with the kind single_leader";
 
 /// How a step computes its value from what its client saw of a key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Formula {
     pub source: KeyId,
     /// `times` and `plus`. Without them, the step is a refill.
-    terms: Option<(i64, i64)>,
+    coefficients: Option<(i64, i64)>,
 }
 
 impl Formula {
-    /// The value to write. As for `add`, anything but a number counts as 0.
+    /// Returns the value to write. As for `add`, anything but a number counts as 0.
     pub fn of(self, seen: Value) -> Value {
-        match (self.terms, seen) {
+        match (self.coefficients, seen) {
             (None, _) => seen,
             (Some((times, plus)), Value::Number(seen)) => {
                 Value::Number(seen.saturating_mul(times).saturating_add(plus))
@@ -40,7 +42,7 @@ impl Formula {
 
     /// Whether [`Formula::of`] saturates.
     pub fn overflows(self, seen: Value) -> bool {
-        let (Some((times, plus)), Value::Number(seen)) = (self.terms, seen) else {
+        let (Some((times, plus)), Value::Number(seen)) = (self.coefficients, seen) else {
             return false;
         };
         let product = seen.checked_mul(times);
@@ -64,9 +66,9 @@ impl Scenario {
 
     /// The `read_policy` of a read, or else that of its client. With `None`, it follows [`Scenario::settings`].
     pub fn own_read_policy(&self, op: OpId) -> Option<ReadPolicy> {
-        let at = op_field(self, op, "read_policy");
-        let at = at.or_else(|| client_field(self, op.client, "read_policy"))?;
-        policy(self, &at).ok()
+        let input = op_field(self, op, "read_policy");
+        let input = input.or_else(|| client_field(self, op.client, "read_policy"))?;
+        policy(self, &input).ok()
     }
 
     /// Every `read_policy` that a client or one of its reads has.
@@ -74,11 +76,11 @@ impl Scenario {
     pub fn own_read_policies(&self, client: ClientId) -> Vec<ReadPolicy> {
         let steps = self.step_ops().filter(|op| op.client == client);
         let steps = steps.map(|op| step_field(self, op, "read_policy"));
-        let scripted = entries_of(self, client);
+        let scripted = scripted_entries(self, client);
         let scripted = scripted.map(|entry| entry_field(self, entry, "read_policy"));
-        let own = [client_field(self, client, "read_policy")];
-        let all = own.into_iter().chain(steps).chain(scripted).flatten();
-        all.filter_map(|at| policy(self, &at).ok()).collect()
+        let of_client = [client_field(self, client, "read_policy")];
+        let all = of_client.into_iter().chain(steps).chain(scripted).flatten();
+        all.filter_map(|input| policy(self, &input).ok()).collect()
     }
 
     /// A client's pool of connections, if it has one.
@@ -86,37 +88,37 @@ impl Scenario {
         pool(self, &client_field(self, client, "pool")?).ok()
     }
 
-    /// If a step stores what its client saw: the key that the client had read. The step's own value means nothing then.
+    /// If a step is a refill, returns the key whose value it stores. The value in the step's own `Act` is then meaningless.
     pub fn refill_source(&self, op: OpId) -> Option<KeyId> {
         let formula = self.formula(op)?;
-        formula.terms.is_none().then_some(formula.source)
+        formula.coefficients.is_none().then_some(formula.source)
     }
 
-    /// If a step stores what its client saw, or computes its value from that: how.
+    /// If a step writes what its client saw, or computes its value from that, returns how.
     pub(crate) fn formula(&self, op: OpId) -> Option<Formula> {
-        let written = field(step_json(self, op)?, "write")?.as_object()?;
-        let source = written.values().next()?.get("saw")?;
+        let write = get_field(step_json(self, op)?, "write")?.as_object()?;
+        let source = write.values().next()?.get("saw")?;
         Some(Formula {
             source: known_key(source.as_str(), key_names(self).as_ref()).ok()?,
-            terms: terms(&refill(&step_field(self, op, "write")?)?).ok()?,
+            coefficients: coefficients(&saw_object(&step_field(self, op, "write")?)?).ok()?,
         })
     }
 
-    /// Whether a client has a pool or a policy of its own, takes part in a hand-over, or stores what it saw.
+    /// For each client: whether it has a pool or a read policy of its own, takes part in a hand-over, or writes what it saw.
     pub(crate) fn applications(&self) -> Vec<bool> {
-        let mut all: Vec<bool> = (self.client_ids())
+        let mut is_application: Vec<bool> = (self.client_ids())
             .map(|client| self.has_own_routing(client))
             .collect();
         for op in self.step_ops() {
-            let giver = self.handover(op).map(|handover| handover.from.client);
-            if giver.is_some() || self.formula(op).is_some() {
-                all[usize::from(op.client.0)] = true;
+            let sender = self.handover(op).map(|handover| handover.from.client);
+            if sender.is_some() || self.formula(op).is_some() {
+                is_application[usize::from(op.client.0)] = true;
             }
-            if let Some(giver) = giver {
-                all[usize::from(giver.0)] = true;
+            if let Some(sender) = sender {
+                is_application[usize::from(sender.0)] = true;
             }
         }
-        all
+        is_application
     }
 
     /// Whether a client has a pool or a read policy of its own.
@@ -148,7 +150,7 @@ impl Scenario {
         scripted.nth(number as usize)?
     }
 
-    /// The time of a request and its answer, if nothing waits.
+    /// Returns a generous time for a request and its answer, if nothing waits: twice the 99.9th percentile of the delay, plus 1 ms.
     pub(crate) fn client_round_trip_us(&self) -> u64 {
         2 * self.settings.network.client.seldom_more_us() + 1000
     }
@@ -170,95 +172,98 @@ pub(crate) fn pointer_of(op: OpId) -> String {
 /// The keys as the document spells them.
 fn key_names(scenario: &Scenario) -> Vec<String> {
     let keys = scenario.names.keys.iter();
-    keys.map(|name| bare(name).to_owned()).collect()
+    keys.map(|name| without_isolates(name).to_owned()).collect()
 }
 
-/// A name as the document spells it. On the screen, [`Scenario::names`] may have isolates around it.
-pub(super) fn bare(name: &str) -> &str {
+/// Returns a name as the document spells it. For display, [`Scenario::names`] may have Unicode bidi isolates around it.
+pub(super) fn without_isolates(name: &str) -> &str {
     let inner = name.strip_prefix('\u{2068}');
     let inner = inner.and_then(|name| name.strip_suffix('\u{2069}'));
     inner.unwrap_or(name)
 }
 
-/// A field of a small object. Each step is asked for several, and comparing a few names is faster than hashing one.
-fn field<'a>(object: &'a Json, name: &str) -> Option<&'a Json> {
+/// Looks up a field of a small object. Each step is asked for several, and comparing a few names is faster than hashing one.
+fn get_field<'a>(object: &'a Json, name: &str) -> Option<&'a Json> {
     let mut fields = object.as_object()?.iter();
-    fields.find_map(|(its, value)| (its == name).then_some(value))
+    fields.find_map(|(key, value)| (key == name).then_some(value))
 }
 
 fn client_json(scenario: &Scenario, client: ClientId) -> Option<&Json> {
-    field(&scenario.document, "clients")?.get(usize::from(client.0))
+    get_field(&scenario.document, "clients")?.get(usize::from(client.0))
 }
 
 fn step_json(scenario: &Scenario, op: OpId) -> Option<&Json> {
-    let steps = field(client_json(scenario, op.client)?, "does")?;
+    let steps = get_field(client_json(scenario, op.client)?, "does")?;
     steps.get(op.number as usize)
 }
 
-fn client_field<'a>(scenario: &'a Scenario, client: ClientId, name: &str) -> Option<At<'a>> {
-    let value = field(client_json(scenario, client)?, name)?;
+fn client_field<'a>(scenario: &'a Scenario, client: ClientId, name: &str) -> Option<Input<'a>> {
+    let value = get_field(client_json(scenario, client)?, name)?;
     let pointer = format!("/clients/{}/{name}", client.0);
-    Some(At::new(&pointer, Some(value)))
+    Some(Input::new(&pointer, Some(value)))
 }
 
-pub(super) fn step_field<'a>(scenario: &'a Scenario, op: OpId, name: &str) -> Option<At<'a>> {
-    let value = field(step_json(scenario, op)?, name)?;
-    Some(At::new(&format!("{}/{name}", pointer_of(op)), Some(value)))
+pub(super) fn step_field<'a>(scenario: &'a Scenario, op: OpId, name: &str) -> Option<Input<'a>> {
+    let value = get_field(step_json(scenario, op)?, name)?;
+    let pointer = format!("{}/{name}", pointer_of(op));
+    Some(Input::new(&pointer, Some(value)))
 }
 
-pub(super) fn entry_field<'a>(scenario: &'a Scenario, entry: u16, name: &str) -> Option<At<'a>> {
+pub(super) fn entry_field<'a>(scenario: &'a Scenario, entry: u16, name: &str) -> Option<Input<'a>> {
     let script = scenario.document.get("script")?;
     let value = script.get(usize::from(entry))?.get(name)?;
-    Some(At::new(&format!("/script/{entry}/{name}"), Some(value)))
+    Some(Input::new(&format!("/script/{entry}/{name}"), Some(value)))
 }
 
-/// The entries of the script that make a client do something, in order of time.
-fn entries_of(scenario: &Scenario, client: ClientId) -> impl Iterator<Item = u16> {
-    let all = scenario.script.iter();
-    all.filter(move |it| matches!(it.does, Intervention::Do { client: who, .. } if who == client))
-        .map(|it| it.entry)
+/// Returns the document indices of the script entries that make a client do something, in order of time.
+fn scripted_entries(scenario: &Scenario, client: ClientId) -> impl Iterator<Item = u16> {
+    let entries = scenario.script.iter();
+    entries.filter_map(move |entry| match entry.does {
+        Intervention::Do { client: actor, .. } if actor == client => Some(entry.entry),
+        _ => None,
+    })
 }
 
 /// A field of the step or the entry of the script that an operation comes from.
-pub(super) fn op_field<'a>(scenario: &'a Scenario, op: OpId, name: &str) -> Option<At<'a>> {
+pub(super) fn op_field<'a>(scenario: &'a Scenario, op: OpId, name: &str) -> Option<Input<'a>> {
     let Some(number) = op.number.checked_sub(OpId::SCRIPTED) else {
         return step_field(scenario, op, name);
     };
-    let entry = entries_of(scenario, op.client).nth(number as usize)?;
+    let entry = scripted_entries(scenario, op.client).nth(number as usize)?;
     entry_field(scenario, entry, name)
 }
 
-/// Checks these fields in a scenario whose other fields are valid.
+/// Validates this module's fields, in a scenario whose other fields are valid.
 ///
 /// Also names the promises about pools and refills in `watch`, unless the document has that field.
-pub(super) fn finish(scenario: &mut Scenario) -> Read<()> {
-    super::variants::check(scenario)?;
+pub(super) fn finish(scenario: &mut Scenario) -> ReadResult<()> {
     let mut promises = Vec::new();
     for client in scenario.client_ids() {
-        if let Some(at) = client_field(scenario, client, "read_policy") {
-            policy(scenario, &at)?;
+        if let Some(input) = client_field(scenario, client, "read_policy") {
+            policy(scenario, &input)?;
         }
-        if let Some(at) = client_field(scenario, client, "pool") {
-            pool(scenario, &at)?;
+        if let Some(input) = client_field(scenario, client, "pool") {
+            pool(scenario, &input)?;
             promises = vec![Promise::WritesResume.name()];
         }
     }
     let (mut handovers, mut has_refill) = (Vec::new(), false);
     for op in scenario.step_ops() {
         let operation = scenario.steps_of(op.client)[op.number as usize].act.deed;
-        if let Some(at) = step_field(scenario, op, "read_policy") {
-            policy_of_read(scenario, operation, &at)?;
+        if let Some(input) = step_field(scenario, op, "read_policy") {
+            operation_policy(scenario, operation, &input)?;
         }
-        if let Some(at) = step_field(scenario, op, "after") {
-            handovers.push(handover(scenario, op, &at)?);
+        if let Some(input) = step_field(scenario, op, "after") {
+            handovers.push(handover(scenario, op, &input)?);
         }
-        if let Some(value) = step_field(scenario, op, "write").and_then(|at| refill(&at)) {
-            check_refill(scenario, op, &value)?;
-            has_refill |= terms(&value)?.is_none();
+        if let Some(value) = step_field(scenario, op, "write").and_then(|input| saw_object(&input))
+        {
+            check_saw_write(scenario, op, &value)?;
+            has_refill |= coefficients(&value)?.is_none();
         }
     }
     check_script(scenario)?;
-    check_circles(scenario, &handovers)?;
+    check_cycles(scenario, &handovers)?;
     promises.extend(has_refill.then(|| Promise::NoStaleRefill.name()));
     if !promises.is_empty() && scenario.document.get("watch").is_none() {
         scenario.document["watch"] = promises.into();
@@ -266,80 +271,81 @@ pub(super) fn finish(scenario: &mut Scenario) -> Read<()> {
     Ok(())
 }
 
-fn check_script(scenario: &Scenario) -> Read<()> {
+fn check_script(scenario: &Scenario) -> ReadResult<()> {
     for entry in &scenario.script {
         let Intervention::Do { act, .. } = entry.does else {
             continue;
         };
         // Reports of the lag would have to begin before the entry, and an entry can't change the past.
-        if let Some(at) = entry_field(scenario, entry.entry, "read_policy")
-            && let ReadPolicy::LagBudget { .. } = policy_of_read(scenario, act.deed, &at)?
+        if let Some(input) = entry_field(scenario, entry.entry, "read_policy")
+            && let ReadPolicy::LagBudget { .. } = operation_policy(scenario, act.deed, &input)?
         {
-            return Err(at.refuse("only a client or a step can have it; any other policy"));
+            return Err(input.refuse("only a client or a step can have it; any other policy"));
         }
-        if let Some(value) = entry_field(scenario, entry.entry, "write").and_then(|at| refill(&at))
+        if let Some(value) =
+            entry_field(scenario, entry.entry, "write").and_then(|input| saw_object(&input))
         {
-            let at = value.at("saw");
-            return Err(at.refuse("only a client's step can store what the client saw"));
+            let input = value.field("saw");
+            return Err(input.refuse("only a client's step can store what the client saw"));
         }
     }
     Ok(())
 }
 
-fn policy(scenario: &Scenario, at: &At<'_>) -> Read<ReadPolicy> {
+fn policy(scenario: &Scenario, input: &Input<'_>) -> ReadResult<ReadPolicy> {
     let names = fields::READ_POLICY.field.choices();
-    let name = at.as_str().filter(|name| names.contains(name));
-    let name = name.ok_or_else(|| at.refuse(listed(names)))?;
+    let name = input.as_str().filter(|name| names.contains(name));
+    let name = name.ok_or_else(|| input.refuse(names.join(", ")))?;
     let policy = reads::policy(name, &scenario.document, scenario.structure.kind)?;
-    policy.ok_or_else(|| at.refuse(reads::WITHOUT_ONE_LOG))
+    policy.ok_or_else(|| input.refuse(reads::NEEDS_SINGLE_LEADER))
 }
 
-fn policy_of_read(
+fn operation_policy(
     scenario: &Scenario,
     operation: ClientOperation,
-    at: &At<'_>,
-) -> Read<ReadPolicy> {
+    input: &Input<'_>,
+) -> ReadResult<ReadPolicy> {
     match operation {
-        ClientOperation::Read(_) => policy(scenario, at),
-        ClientOperation::Write(..) => Err(at.refuse("only reads have a read_policy")),
+        ClientOperation::Read(_) => policy(scenario, input),
+        ClientOperation::Write(..) => Err(input.refuse("only reads have a read_policy")),
     }
 }
 
-fn pool(scenario: &Scenario, at: &At<'_>) -> Read<Pool> {
-    let pool = at.object(objects::POOL)?;
+fn pool(scenario: &Scenario, input: &Input<'_>) -> ReadResult<Pool> {
+    let pool = input.object(objects::POOL)?;
     if scenario.structure.kind != ProtocolKind::SingleLeader {
-        return Err(at.refuse(ONE_LEADER));
+        return Err(input.refuse(ONLY_SINGLE_LEADER));
     }
     let lifetime = pool.unless_null("lifetime_ms");
     Ok(Pool {
-        reconnects_on_refusal: pool.or("reconnect_on_refusal", false, |at| at.boolean())?,
-        lifetime_us: (lifetime.map(|at| at.ms_as_us(limits::RUN_MS))).transpose()?,
+        reconnects_on_refusal: pool.flag("reconnect_on_refusal")?,
+        lifetime_us: (lifetime.map(|input| input.ms_as_us(limits::RUN_MS))).transpose()?,
     })
 }
 
-fn handover(scenario: &Scenario, to: OpId, at: &At<'_>) -> Read<Handover> {
-    let after = at.object(objects::AFTER)?;
+fn handover(scenario: &Scenario, to: OpId, input: &Input<'_>) -> ReadResult<Handover> {
+    let after = input.object(objects::AFTER)?;
     let name = |client: ClientId| scenario.clients[usize::from(client.0)].name.as_str();
-    let others = || {
-        let all = scenario.client_ids();
-        all.filter(|client| *client != to.client && !scenario.steps_of(*client).is_empty())
+    let senders = || {
+        let clients = scenario.client_ids();
+        clients.filter(|client| *client != to.client && !scenario.steps_of(*client).is_empty())
     };
-    let at = after.at("client");
-    let Some(client) = others().find(|client| at.as_str() == Some(name(*client))) else {
-        let names: Vec<&str> = others().map(name).collect();
+    let input = after.field("client");
+    let Some(client) = senders().find(|client| input.as_str() == Some(name(*client))) else {
+        let names: Vec<&str> = senders().map(name).collect();
         return Err(match names[..] {
-            [] => at.refuse("another client with steps, and there is none"),
-            _ => at.refuse(format_args!(
+            [] => input.refuse("another client with steps, and there is none"),
+            _ => input.refuse(format_args!(
                 "another client with steps: {}",
-                listed(&names)
+                names.join(", ")
             )),
         });
     };
     let steps = scenario.steps_of(client);
-    let number = after.or("step", steps.len() - 1, |at| step_named(steps, &at))? as u32;
-    let carries_token = after.or("token", false, |at| at.boolean())?;
+    let number = after.read_or("step", steps.len() - 1, |input| find_step(steps, &input))? as u32;
+    let carries_token = after.flag("token")?;
     if carries_token && scenario.structure.kind != ProtocolKind::SingleLeader {
-        return Err(after.at("token").refuse(ONE_LEADER));
+        return Err(after.field("token").refuse(ONLY_SINGLE_LEADER));
     }
     Ok(Handover {
         from: OpId { client, number },
@@ -348,14 +354,14 @@ fn handover(scenario: &Scenario, to: OpId, at: &At<'_>) -> Read<Handover> {
     })
 }
 
-/// The step that has this `as`, or this number.
-fn step_named(steps: &[Step], at: &At<'_>) -> Read<usize> {
+/// Returns the index of a step that is given by its `as` label or by its index.
+fn find_step(steps: &[Step], input: &Input<'_>) -> ReadResult<usize> {
     let last = steps.len() - 1;
-    let is_named = |step: &Step| step.label.is_some() && step.label.as_deref() == at.as_str();
+    let is_named = |step: &Step| step.label.is_some() && step.label.as_deref() == input.as_str();
     let mut named = (0..).zip(steps).filter(|(_, step)| is_named(step));
-    match (named.next(), named.next(), at.whole(0..=last as u64)) {
+    match (named.next(), named.next(), input.uint(0..=last as u64)) {
         (Some((number, _)), None, _) => Ok(number),
-        (Some((one, _)), Some((other, _)), _) => Err(at.refuse(format_args!(
+        (Some((one, _)), Some((other, _)), _) => Err(input.refuse(format_args!(
             "several steps have this name; the number of one, such as {one} or {other}"
         ))),
         (.., Ok(number)) => Ok(number as usize),
@@ -364,34 +370,33 @@ fn step_named(steps: &[Step], at: &At<'_>) -> Read<usize> {
             let labels: Vec<&str> = labels.take(10).collect();
             let labels = match labels[..] {
                 [] => String::new(),
-                _ => format!(", or its name: {}", listed(&labels)),
+                _ => format!(", or its name: {}", labels.join(", ")),
             };
-            Err(at.refuse(format_args!(
+            Err(input.refuse(format_args!(
                 "the number of a step of that client, from 0 to {last}{labels}"
             )))
         }
     }
 }
 
-/// The value of a `write`, if it is an object with `saw`.
-fn refill<'a>(write: &At<'a>) -> Option<Object<'a>> {
+/// Returns the value of a `write`, if it is an object with `saw`.
+fn saw_object<'a>(write: &Input<'a>) -> Option<Object<'a>> {
     let (_, value) = write.any_object("").ok()?.fields().next()?;
     value.json()?.get("saw")?;
     value.any_object("").ok()
 }
 
-/// The `times` and the `plus` of such a value, if it has one of them.
-fn terms(value: &Object<'_>) -> Read<Option<(i64, i64)>> {
-    let term = |name| value.optional(name).map(|at| at.integer()).transpose();
+/// Reads `times` and `plus`. `None` if the object has neither.
+fn coefficients(value: &Object<'_>) -> ReadResult<Option<(i64, i64)>> {
+    let term = |name| value.read_or(name, None, |term| term.integer().map(Some));
     let (times, plus) = (term("times")?, term("plus")?);
-    Ok(times
-        .or(plus)
-        .map(|_| (times.unwrap_or(1), plus.unwrap_or(0))))
+    let has_either = times.is_some() || plus.is_some();
+    Ok(has_either.then_some((times.unwrap_or(1), plus.unwrap_or(0))))
 }
 
-fn check_refill(scenario: &Scenario, op: OpId, value: &Object<'_>) -> Read<()> {
-    let (_, at) = value.exactly_one(&["call", "saw"])?;
-    value.only(&["saw", "times", "plus"], |_| None)?;
+fn check_saw_write(scenario: &Scenario, op: OpId, value: &Object<'_>) -> ReadResult<()> {
+    let (_, input) = value.exactly_one(&["call", "saw"])?;
+    value.allow_only(&["saw", "times", "plus"], |_| None)?;
     let steps = scenario.steps_of(op.client);
     let keys = &scenario.names.keys;
     let is_read = |key: &usize| {
@@ -400,49 +405,54 @@ fn check_refill(scenario: &Scenario, op: OpId, value: &Object<'_>) -> Read<()> {
             matches!(step.act.deed, ClientOperation::Read(keys) if keys.contains(KeyId(*key as u8)))
         })
     };
-    let read: Vec<&str> = ((0..keys.len()).filter(is_read))
+    let read_keys: Vec<&str> = ((0..keys.len()).filter(is_read))
         .map(|key| keys[key].as_str())
         .collect();
-    if !at.as_str().is_some_and(|name| read.contains(&name)) {
-        let known = match read[..] {
+    if !input.as_str().is_some_and(|name| read_keys.contains(&name)) {
+        let known = match read_keys[..] {
             [] => ", and there is none".to_owned(),
-            _ => format!(": {}", listed(&read)),
+            _ => format!(": {}", read_keys.join(", ")),
         };
-        return Err(at.refuse(format_args!(
+        return Err(input.refuse(format_args!(
             "a key that an earlier step of this client reads{known}"
         )));
     }
     match step_field(scenario, op, "idempotency_key") {
-        Some(at) => Err(at.refuse("a key stands for one write, and this one's value is open")),
+        Some(input) => {
+            Err(input.refuse("a key stands for one write, and this one's value is open"))
+        }
         None => Ok(()),
     }
 }
 
 /// Refuses steps that wait for each other.
-fn check_circles(scenario: &Scenario, handovers: &[Handover]) -> Read<()> {
-    // By client: its hand-overs that are still open, the first at the end.
-    let mut open: Vec<Vec<Handover>> = vec![Vec::new(); scenario.clients.len()];
+fn check_cycles(scenario: &Scenario, handovers: &[Handover]) -> ReadResult<()> {
+    // By client: the hand-overs that it still waits for, the first at the end.
+    let mut pending: Vec<Vec<Handover>> = vec![Vec::new(); scenario.clients.len()];
     for handover in handovers.iter().rev() {
-        open[usize::from(handover.to.client.0)].push(*handover);
+        pending[usize::from(handover.to.client.0)].push(*handover);
     }
-    let next = |open: &[Vec<Handover>], op: OpId| open[usize::from(op.client.0)].last().copied();
-    let can_come = |open: &[Vec<Handover>], it: &Handover| {
-        next(open, it.from).is_none_or(|blocked| it.from.number < blocked.to.number)
+    // The hand-over that blocks the client of an operation.
+    let blocker =
+        |pending: &[Vec<Handover>], op: OpId| pending[usize::from(op.client.0)].last().copied();
+    let can_be_sent = |pending: &[Vec<Handover>], handover: &Handover| {
+        blocker(pending, handover.from)
+            .is_none_or(|blocker| handover.from.number < blocker.to.number)
     };
-    while let Some(free) =
-        (open.iter()).position(|its| its.last().is_some_and(|it| can_come(&open, it)))
+    while let Some(client) = (pending.iter())
+        .position(|queue| queue.last().is_some_and(|next| can_be_sent(&pending, next)))
     {
-        open[free].pop();
+        pending[client].pop();
     }
     // Each client that is left waits for another one that is left.
-    let mut way: Vec<Handover> = Vec::new();
-    let mut at = open.iter().find_map(|its| its.last().copied());
-    while let Some(handover) = at {
-        if let Some(start) = way.iter().position(|known| *known == handover) {
+    let mut path: Vec<Handover> = Vec::new();
+    let mut current = pending.iter().find_map(|queue| queue.last().copied());
+    while let Some(handover) = current {
+        if let Some(start) = path.iter().position(|known| *known == handover) {
             let name = |op: OpId| &scenario.clients[usize::from(op.client.0)].name;
-            let waits = way[start..].iter().map(|it| {
-                let (to, from) = (name(it.to), name(it.from));
-                let (step, other) = (it.to.number, it.from.number);
+            let waits = path[start..].iter().map(|link| {
+                let (to, from) = (name(link.to), name(link.from));
+                let (step, other) = (link.to.number, link.from.number);
                 format!("step {step} of {to} waits for step {other} of {from}")
             });
             let waits = waits.collect::<Vec<_>>().join(", and ");
@@ -450,8 +460,8 @@ fn check_circles(scenario: &Scenario, handovers: &[Handover]) -> Read<()> {
             let pointer = pointer_of(handover.to) + "/after";
             return Err(ScenarioError::new(pointer, message));
         }
-        way.push(handover);
-        at = next(&open, handover.from);
+        path.push(handover);
+        current = blocker(&pending, handover.from);
     }
     Ok(())
 }

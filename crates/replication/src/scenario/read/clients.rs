@@ -1,13 +1,15 @@
-//! Reads what clients do, and numbers the keys, texts and items that they mention.
+//! Reads `clients`: their steps or random workloads, and the operations in them. Assigns IDs to the keys, texts and set items they
+//! mention.
 
 use serde_json::Value as Json;
 
-use super::numbered::Numbered;
+use super::interner::Interner;
 use super::places;
-use super::reader::{At, Object, Read, ScenarioError, listed};
+use super::reader::{Input, Object};
 use crate::primitives::ids::{
     Change, Function, IdempotencyKey, ItemId, ItemSet, KeyId, KeySet, RegionId, TextId, Value,
 };
+use crate::scenario::error::{ReadResult, ScenarioError};
 use crate::scenario::fields::objects;
 use crate::scenario::limits;
 use crate::scenario::{
@@ -18,7 +20,7 @@ use crate::scenario::{
 /// The fields that name an operation, in a step and in the script.
 pub(crate) const ACTS: [&str; 5] = ["write", "add", "insert", "remove", "read"];
 
-/// The fields that an operation may also have.
+/// The per-request options that may accompany an operation.
 pub(crate) const TERMS: [&str; 7] = [
     "w",
     "r",
@@ -29,17 +31,17 @@ pub(crate) const TERMS: [&str; 7] = [
     "via",
 ];
 
-/// The names given so far, in the order of their first mention, and what operations may say.
-pub(crate) struct Mentioned {
+/// The names seen so far, numbered in the order of their first mention, and the context needed to validate operations.
+pub(crate) struct SymbolTable {
     pub keys: Vec<String>,
-    pub texts: Numbered,
+    pub texts: Interner,
     pub items: Vec<String>,
-    pub idempotency_keys: Numbered,
+    pub idempotency_keys: Interner,
     /// The write that each idempotency key stands for.
     writes: Vec<ClientOperation>,
-    /// If conflicts are merged, what each key is used as.
-    uses: Option<Vec<Use>>,
-    /// Names that may no longer be mentioned for the first time.
+    /// `None` unless conflicts are merged. Then each key must be used in only one way.
+    usage_by_key: Option<Vec<KeyUsage>>,
+    // Whether new names are refused: see `close`.
     keys_are_closed: bool,
     items_are_closed: bool,
     kind: ProtocolKind,
@@ -49,25 +51,24 @@ pub(crate) struct Mentioned {
 
 /// What a key is used as. This decides how two changes of it merge.
 #[derive(Clone, Copy, PartialEq)]
-enum Use {
-    Nothing,
+enum KeyUsage {
+    Unused,
     Register,
     Counter,
     Set,
 }
 
-impl Mentioned {
-    /// Nothing has been mentioned yet.
+impl SymbolTable {
     pub fn new(structure: &Structure, paths: &[ReadPath]) -> Self {
-        let merged =
+        let merges_conflicts =
             structure.kind == ProtocolKind::MultiLeader && structure.conflicts == Conflicts::Merge;
         Self {
             keys: Vec::new(),
-            texts: Numbered::default(),
+            texts: Interner::default(),
             items: Vec::new(),
-            idempotency_keys: Numbered::default(),
+            idempotency_keys: Interner::default(),
             writes: Vec::new(),
-            uses: merged.then(Vec::new),
+            usage_by_key: merges_conflicts.then(Vec::new),
             keys_are_closed: false,
             items_are_closed: false,
             kind: structure.kind,
@@ -76,10 +77,10 @@ impl Mentioned {
         }
     }
 
-    /// From now on, new keys are refused. New items are refused too, if a random client takes any item.
+    /// Refuses new keys from now on. Also refuses new items if a random client picks among all items.
     pub fn close(&mut self, plans: &[ClientPlan]) {
         self.keys_are_closed = true;
-        let takes_any = |plan: &ClientPlan| {
+        let uses_all_items = |plan: &ClientPlan| {
             matches!(
                 plan.does,
                 Does::Random {
@@ -88,20 +89,19 @@ impl Mentioned {
                 }
             )
         };
-        self.items_are_closed = plans.iter().any(takes_any);
+        self.items_are_closed = plans.iter().any(uses_all_items);
     }
 
-    /// The number of a key named at this place.
-    fn key(&mut self, name: &str, at: &At<'_>) -> Read<KeyId> {
+    /// Returns the ID of a key, and assigns one if the key is new.
+    fn key(&mut self, name: &str, input: &Input<'_>) -> ReadResult<KeyId> {
         if let Some(known) = self.keys.iter().position(|key| key == name) {
             return Ok(KeyId(known as u8));
         }
-        let refuse = |message: String| Err(ScenarioError::new(at.pointer.clone(), message));
+        let refuse = |message: String| Err(ScenarioError::new(input.pointer.clone(), message));
         if self.keys_are_closed {
-            let known: Vec<&str> = self.keys.iter().map(String::as_str).collect();
             return refuse(format!(
                 "unknown key; the clients' keys are allowed: {}",
-                listed(&known)
+                self.keys.join(", ")
             ));
         }
         if !(1..=limits::NAME_CHARS).contains(&name.chars().count()) {
@@ -117,78 +117,81 @@ impl Mentioned {
             ));
         }
         self.keys.push(name.to_owned());
-        if let Some(uses) = &mut self.uses {
-            uses.push(Use::Nothing);
+        if let Some(usage_by_key) = &mut self.usage_by_key {
+            usage_by_key.push(KeyUsage::Unused);
         }
         Ok(KeyId((self.keys.len() - 1) as u8))
     }
 
-    /// Notes that a key is changed in this way at this place.
-    fn use_as(&mut self, key: KeyId, way: Use, at: &At<'_>) -> Read<()> {
-        let Some(uses) = &mut self.uses else {
+    /// Records how a key is changed, and refuses a second kind of usage.
+    fn record_usage(&mut self, key: KeyId, usage: KeyUsage, input: &Input<'_>) -> ReadResult<()> {
+        let Some(usage_by_key) = &mut self.usage_by_key else {
             return Ok(());
         };
-        let known = &mut uses[usize::from(key.0)];
-        if *known == Use::Nothing {
-            *known = way;
+        let known = &mut usage_by_key[usize::from(key.0)];
+        if *known == KeyUsage::Unused {
+            *known = usage;
         }
-        if *known == way {
+        if *known == usage {
             return Ok(());
         }
-        let words = |way| match way {
-            Use::Counter => "add",
-            Use::Set => "insert and remove",
+        let verbs = |usage| match usage {
+            KeyUsage::Counter => "add",
+            KeyUsage::Set => "insert and remove",
             _ => "write",
         };
         let name = &self.keys[usize::from(key.0)];
         let message = format!(
             "{name} is changed by {} elsewhere: where conflicts are merged, a key is changed either by \
              add, or by insert and remove, or by write",
-            words(*known)
+            verbs(*known)
         );
-        Err(ScenarioError::new(at.pointer.clone(), message))
+        Err(ScenarioError::new(input.pointer.clone(), message))
     }
 
-    fn item(&mut self, at: &At<'_>) -> Read<ItemId> {
-        let name = at.name(limits::NAME_CHARS)?;
+    fn item(&mut self, input: &Input<'_>) -> ReadResult<ItemId> {
+        let name = input.name()?;
         if let Some(known) = self.items.iter().position(|item| item == name) {
             return Ok(ItemId(known as u8));
         }
         if self.items_are_closed {
-            let known: Vec<&str> = self.items.iter().map(String::as_str).collect();
-            return Err(at.refuse(format_args!(
+            return Err(input.refuse(format_args!(
                 "a random client takes any item, so that only the clients' are allowed: {}",
-                listed(&known)
+                self.items.join(", ")
             )));
         }
         if self.items.len() == limits::ITEMS {
-            return Err(at.refuse(format_args!("at most {} different items", limits::ITEMS)));
+            return Err(input.refuse(format_args!("at most {} different items", limits::ITEMS)));
         }
         self.items.push(name.to_owned());
         Ok(ItemId((self.items.len() - 1) as u8))
     }
 
-    /// Reads an idempotency key. It stands for one write, so it must have the same write everywhere.
-    fn idempotency_key(&mut self, at: &At<'_>, operation: ClientOperation) -> Read<IdempotencyKey> {
-        let name = at.name(limits::NAME_CHARS)?;
+    /// Reads an idempotency key. Each stands for one write, so it must come with the same write everywhere.
+    fn idempotency_key(
+        &mut self,
+        input: &Input<'_>,
+        operation: ClientOperation,
+    ) -> ReadResult<IdempotencyKey> {
+        let name = input.name()?;
         if matches!(operation, ClientOperation::Read(_)) {
-            return Err(at.refuse("only writes have an idempotency key"));
+            return Err(input.refuse("only writes have an idempotency key"));
         }
         if self.kind != ProtocolKind::SingleLeader {
-            return Err(at.refuse(
+            return Err(input.refuse(
                 "it needs one leader’s log to be found in: only with the kind single_leader",
             ));
         }
-        let number = self.idempotency_keys.number(name, limits::IDEMPOTENCY_KEYS);
+        let number = self.idempotency_keys.intern(name, limits::IDEMPOTENCY_KEYS);
         let number = number.ok_or_else(|| {
-            at.refuse(format_args!(
+            input.refuse(format_args!(
                 "at most {} different idempotency keys",
                 limits::IDEMPOTENCY_KEYS
             ))
         })?;
         match self.writes.get(usize::from(number)) {
             Some(known) if *known != operation => {
-                return Err(at.refuse(
+                return Err(input.refuse(
                     "another write has this key elsewhere; one key for one write, however often it is sent",
                 ));
             }
@@ -198,40 +201,40 @@ impl Mentioned {
         Ok(IdempotencyKey(number))
     }
 
-    /// A plain value: a number, a text, a set, or nothing. `others` ends the list of what could stand here.
-    fn value(&mut self, at: &At<'_>, others: &str) -> Read<Value> {
-        match at.json() {
+    /// Reads a number, a text, a set or `null`. `others` is appended to an error's list of allowed values.
+    fn value(&mut self, input: &Input<'_>, others: &str) -> ReadResult<Value> {
+        match input.json() {
             Some(Json::String(_)) => {
-                let text = at.text(limits::TEXT_CHARS)?;
-                let number = self.texts.number(text, limits::TEXTS).ok_or_else(|| {
-                    at.refuse(format_args!("at most {} different texts", limits::TEXTS))
+                let text = input.text(limits::TEXT_CHARS)?;
+                let number = self.texts.intern(text, limits::TEXTS).ok_or_else(|| {
+                    input.refuse(format_args!("at most {} different texts", limits::TEXTS))
                 })?;
                 Ok(Value::Text(TextId(number)))
             }
-            Some(Json::Number(_)) => at.integer().map(Value::Number),
+            Some(Json::Number(_)) => input.integer().map(Value::Number),
             Some(Json::Null) => Ok(Value::Absent),
             Some(Json::Array(_)) => {
                 let mut items = ItemSet::default();
-                for at in at.list(0..=limits::ITEMS, "items")? {
-                    items = items.with(self.item(&at)?);
+                for input in input.list(0..=limits::ITEMS, "items")? {
+                    items = items.with(self.item(&input)?);
                 }
                 Ok(Value::Set(items))
             }
-            _ => Err(at.refuse(format_args!("a whole number, a text, null{others}"))),
+            _ => Err(input.refuse(format_args!("a whole number, a text, null{others}"))),
         }
     }
 
-    /// What a write sets a key to.
-    fn set_to(&mut self, at: &At<'_>) -> Read<Change> {
+    /// Reads what a `write` sets its key to: a plain value, a function call, or what the client saw.
+    fn written_value(&mut self, input: &Input<'_>) -> ReadResult<Change> {
         const OTHERS: &str = ", a list of items or an object with call or saw";
-        if !matches!(at.json(), Some(Json::Object(_))) {
-            return self.value(at, OTHERS).map(Change::Set);
+        if !matches!(input.json(), Some(Json::Object(_))) {
+            return self.value(input, OTHERS).map(Change::Set);
         }
-        if at.json().is_some_and(|value| value.get("saw").is_some()) {
+        if input.json().is_some_and(|value| value.get("saw").is_some()) {
             // The client knows the value only in the run: see `applications`.
             return Ok(Change::Set(Value::Absent));
         }
-        let call = at.object(&["call", "saw"])?.at("call");
+        let call = input.object(&["call", "saw"])?.field("call");
         let function = call.one_of(&[
             ("NOW()", Function::Now),
             ("RAND()", Function::Rand),
@@ -240,63 +243,77 @@ impl Mentioned {
         ])?;
         if self.kind != ProtocolKind::SingleLeader {
             let allowed = "only with the kind single_leader; a whole number, a text or null";
-            return Err(at.refuse(allowed));
+            return Err(input.refuse(allowed));
         }
         Ok(Change::Call(function))
     }
 
     /// Checks the first value of a key. If conflicts are merged, it must be one that the key's changes can build on.
-    pub fn first_value(&mut self, name: &str, at: &At<'_>) -> Read<()> {
-        let key = self.key(name, at)?;
-        let way = self.uses.as_ref().map(|uses| uses[usize::from(key.0)]);
-        match (way, self.seen(at)?) {
+    pub fn first_value(&mut self, name: &str, input: &Input<'_>) -> ReadResult<()> {
+        let key = self.key(name, input)?;
+        let usages = self.usage_by_key.as_ref();
+        let usage = usages.map(|usages| usages[usize::from(key.0)]);
+        match (usage, self.plain_value(input)?) {
             (_, Value::Absent)
-            | (Some(Use::Counter), Value::Number(_))
-            | (Some(Use::Set), Value::Set(_)) => Ok(()),
-            (Some(Use::Counter), _) => Err(at.refuse("this key is a counter; a whole number")),
-            (Some(Use::Set), _) => Err(at.refuse("this key is a set; a list of items")),
+            | (Some(KeyUsage::Counter), Value::Number(_))
+            | (Some(KeyUsage::Set), Value::Set(_)) => Ok(()),
+            (Some(KeyUsage::Counter), _) => {
+                Err(input.refuse("this key is a counter; a whole number"))
+            }
+            (Some(KeyUsage::Set), _) => Err(input.refuse("this key is a set; a list of items")),
             _ => Ok(()),
         }
     }
 
-    /// What a client last saw of a key.
-    fn seen(&mut self, at: &At<'_>) -> Read<Value> {
-        self.value(at, " or a list of items")
+    /// Reads an initial value, or one that a condition expects.
+    fn plain_value(&mut self, input: &Input<'_>) -> ReadResult<Value> {
+        self.value(input, " or a list of items")
     }
+}
+
+/// Looks up a key that the clients use. The error lists all of them.
+pub(crate) fn known_key(name: Option<&str>, keys: &[String]) -> Result<KeyId, String> {
+    let key = keys.iter().position(|key| name == Some(key));
+    key.map(|key| KeyId(key as u8))
+        .ok_or_else(|| format!("the clients' keys are allowed: {}", keys.join(", ")))
 }
 
 /// Reads the clients, and the region of each.
 pub(crate) fn read(
     root: &Object<'_>,
     regions: &[String],
-    mentioned: &mut Mentioned,
-) -> Read<(Vec<ClientPlan>, Vec<RegionId>)> {
+    symbols: &mut SymbolTable,
+) -> ReadResult<(Vec<ClientPlan>, Vec<RegionId>)> {
     let mut clients: Vec<ClientPlan> = Vec::new();
-    let mut places = Vec::new();
-    let mut without_items = None;
-    for at in root.at("clients").list(limits::CLIENTS, "clients")? {
-        let object = at.object(objects::CLIENT)?;
-        let name = object.at("name").name(limits::NAME_CHARS)?;
+    let mut client_regions = Vec::new();
+    // The `items` of the first random client that needs items, for the error if nobody names any.
+    let mut first_items_field = None;
+    for input in root.field("clients").list(limits::CLIENTS, "clients")? {
+        let object = input.object(objects::CLIENT)?;
+        let name = object.field("name").name()?;
         if clients.iter().any(|other| other.name == name) {
             let allowed = "another client has this name; a name of its own";
-            return Err(object.at("name").refuse(allowed));
+            return Err(object.field("name").refuse(allowed));
         }
-        places.push(object.or("region", RegionId(0), |at| places::region(&at, regions))?);
+        client_regions.push(object.read_or("region", RegionId(0), |input| {
+            places::region(&input, regions)
+        })?);
         let does = match object.exactly_one(&["does", "random"])? {
-            ("does", at) => {
-                let steps = at.list(0..=limits::STEPS, "steps")?;
-                let steps: Read<Vec<Step>> = steps.iter().map(|at| step(at, mentioned)).collect();
+            ("does", input) => {
+                let steps = input.list(0..=limits::STEPS, "steps")?;
+                let steps: ReadResult<Vec<Step>> =
+                    steps.iter().map(|input| step(input, symbols)).collect();
                 Does::Steps(steps?)
             }
-            (_, at) => {
-                let random = at.object(objects::RANDOM)?;
-                let does = random_workload(&random, mentioned)?;
+            (_, input) => {
+                let random = input.object(objects::RANDOM)?;
+                let does = random_workload(&random, symbols)?;
                 if let Does::Random {
                     changes: RandomChanges::Items,
                     ..
                 } = does
                 {
-                    without_items = without_items.or(Some(random.at("items")));
+                    first_items_field = first_items_field.or(Some(random.field("items")));
                 }
                 does
             }
@@ -306,99 +323,97 @@ pub(crate) fn read(
             does,
         });
     }
-    match without_items {
-        Some(at) if mentioned.items.is_empty() => {
-            Err(at.refuse(format_args!("a list of 1 to {} items", limits::ITEMS)))
+    match first_items_field {
+        Some(input) if symbols.items.is_empty() => {
+            Err(input.refuse(format_args!("a list of 1 to {} items", limits::ITEMS)))
         }
-        _ => Ok((clients, places)),
+        _ => Ok((clients, client_regions)),
     }
 }
 
-fn random_workload(random: &Object<'_>, mentioned: &mut Mentioned) -> Read<Does> {
-    let at = random.at("keys");
-    let keys: Vec<KeyId> = keys(&at, mentioned)?.iter().collect();
-    let changes = random.or("changes", RandomChanges::Write, |at| {
-        at.one_of(&[
+fn random_workload(random: &Object<'_>, symbols: &mut SymbolTable) -> ReadResult<Does> {
+    let input = random.field("keys");
+    let keys: Vec<KeyId> = keys(&input, symbols)?.iter().collect();
+    let changes = random.read_or("changes", RandomChanges::Write, |input| {
+        input.one_of(&[
             ("write", RandomChanges::Write),
             ("add", RandomChanges::Add),
             ("items", RandomChanges::Items),
         ])
     })?;
-    let way = match changes {
-        RandomChanges::Write => Use::Register,
-        RandomChanges::Add => Use::Counter,
-        RandomChanges::Items => Use::Set,
+    let usage = match changes {
+        RandomChanges::Write => KeyUsage::Register,
+        RandomChanges::Add => KeyUsage::Counter,
+        RandomChanges::Items => KeyUsage::Set,
     };
     for key in &keys {
-        mentioned.use_as(*key, way, &at)?;
+        symbols.record_usage(*key, usage, &input)?;
     }
-    if let Some(at) = random.optional("items") {
-        for at in at.list(1..=limits::ITEMS, "items")? {
-            mentioned.item(&at)?;
+    if let Some(input) = random.optional("items") {
+        for input in input.list(1..=limits::ITEMS, "items")? {
+            symbols.item(&input)?;
         }
     }
     Ok(Does::Random { keys, changes })
 }
 
-fn step(at: &At<'_>, mentioned: &mut Mentioned) -> Read<Step> {
-    let step = at.object(objects::STEP)?;
-    let act = act(&step, mentioned)?;
+fn step(input: &Input<'_>, symbols: &mut SymbolTable) -> ReadResult<Step> {
+    let step = input.object(objects::STEP)?;
+    let act = act(&step, symbols)?;
     Ok(Step {
-        wait_us: step.or("wait_ms", 0, |at| at.ms_as_us(limits::TIME_MS))?,
-        when: step.or("when", When::default(), |at| when(&at, mentioned))?,
+        wait_us: step.read_or("wait_ms", 0, |input| input.ms_as_us(limits::TIME_MS))?,
+        when: step.read_or("when", When::default(), |input| when(&input, symbols))?,
         act,
-        label: step.or("as", None, |at| {
-            Ok(Some(at.name(limits::NAME_CHARS)?.to_owned()))
-        })?,
+        label: step.read_or("as", None, |input| Ok(Some(input.name()?.to_owned())))?,
     })
 }
 
-fn when(at: &At<'_>, mentioned: &mut Mentioned) -> Read<When> {
-    let when = at.object(objects::WHEN)?;
-    let unanswered = when.or("unanswered", false, |at| at.boolean())?;
+fn when(input: &Input<'_>, symbols: &mut SymbolTable) -> ReadResult<When> {
+    let when = input.object(objects::WHEN)?;
+    let unanswered = when.flag("unanswered")?;
     if unanswered && when.optional("saw").is_none() {
         let saw = Vec::new();
         return Ok(When { saw, unanswered });
     }
-    let saw = when.at("saw");
+    let saw = when.field("saw");
     let saw = saw.any_object("an object of keys and the values last seen")?;
     let saw = saw
         .fields()
-        .map(|(name, at)| Ok((mentioned.key(name, &at)?, mentioned.seen(&at)?)))
-        .collect::<Read<_>>()?;
+        .map(|(name, input)| Ok((symbols.key(name, &input)?, symbols.plain_value(&input)?)))
+        .collect::<ReadResult<_>>()?;
     Ok(When { saw, unanswered })
 }
 
-/// Reads the one operation that an object has, and its terms.
-pub(crate) fn act(object: &Object<'_>, mentioned: &mut Mentioned) -> Read<Act> {
-    let operation = operation(object, mentioned)?;
+/// Reads the one operation of a step or a script entry, and its per-request options.
+pub(crate) fn act(object: &Object<'_>, symbols: &mut SymbolTable) -> ReadResult<Act> {
+    let operation = operation(object, symbols)?;
+    // The name of the quorum field that fits the operation, and of the one that doesn't.
     let (own, other) = match operation {
         ClientOperation::Write(..) => ("w", "r"),
         ClientOperation::Read(_) => ("r", "w"),
     };
-    if let Some(at) = object.optional(other) {
-        return Err(at.refuse(format_args!("here a request may name its own {own}")));
+    if let Some(input) = object.optional(other) {
+        return Err(input.refuse(format_args!("here a request may name its own {own}")));
     }
-    let quorum = object.or(own, None, |at| {
-        if mentioned.kind != ProtocolKind::Leaderless {
-            return Err(at.refuse("only with the kind leaderless"));
+    let quorum = object.read_or(own, None, |input| {
+        if symbols.kind != ProtocolKind::Leaderless {
+            return Err(input.refuse("only with the kind leaderless"));
         }
-        let copies = u64::from(mentioned.copies);
-        Ok(Some(at.whole_of(1..=copies, " (the copies)")? as u8))
+        let copies = u64::from(symbols.copies);
+        let size = input.uint_with_hint(1..=copies, " (the copies)")?;
+        Ok(Some(size as u8))
     })?;
-    let path = object.or("path", 0, |at| {
+    let path = object.read_or("path", 0, |input| {
         if own == "w" {
-            return Err(at.refuse("only reads have a path"));
+            return Err(input.refuse("only reads have a path"));
         }
-        let text = at.as_str();
-        let path = mentioned.paths.iter().position(|path| text == Some(path));
-        path.map(|path| path as u8).ok_or_else(|| {
-            let paths: Vec<&str> = mentioned.paths.iter().map(String::as_str).collect();
-            at.refuse(listed(&paths))
-        })
+        match input.position_in(&symbols.paths) {
+            Some(index) => Ok(index as u8),
+            None => Err(input.refuse(symbols.paths.join(", "))),
+        }
     })?;
-    let idempotency_key = object.or("idempotency_key", None, |at| {
-        mentioned.idempotency_key(&at, operation).map(Some)
+    let idempotency_key = object.read_or("idempotency_key", None, |input| {
+        symbols.idempotency_key(&input, operation).map(Some)
     })?;
     Ok(Act {
         deed: operation,
@@ -408,26 +423,26 @@ pub(crate) fn act(object: &Object<'_>, mentioned: &mut Mentioned) -> Read<Act> {
     })
 }
 
-fn operation(object: &Object<'_>, mentioned: &mut Mentioned) -> Read<ClientOperation> {
-    let (name, at) = object.exactly_one(&ACTS)?;
+fn operation(object: &Object<'_>, symbols: &mut SymbolTable) -> ReadResult<ClientOperation> {
+    let (name, input) = object.exactly_one(&ACTS)?;
     if name == "read" {
-        return keys(&at, mentioned).map(ClientOperation::Read);
+        return keys(&input, symbols).map(ClientOperation::Read);
     }
-    let (key, at) = one_key(&at)?;
-    let key = mentioned.key(key, &at)?;
-    let (way, change) = match name {
-        "write" => (Use::Register, mentioned.set_to(&at)?),
-        "add" => (Use::Counter, Change::Add(at.integer()?)),
-        "insert" => (Use::Set, Change::Insert(mentioned.item(&at)?)),
-        _ => (Use::Set, Change::Remove(mentioned.item(&at)?)),
+    let (key, input) = one_key(&input)?;
+    let key = symbols.key(key, &input)?;
+    let (usage, change) = match name {
+        "write" => (KeyUsage::Register, symbols.written_value(&input)?),
+        "add" => (KeyUsage::Counter, Change::Add(input.integer()?)),
+        "insert" => (KeyUsage::Set, Change::Insert(symbols.item(&input)?)),
+        _ => (KeyUsage::Set, Change::Remove(symbols.item(&input)?)),
     };
-    mentioned.use_as(key, way, &at)?;
+    symbols.record_usage(key, usage, &input)?;
     Ok(ClientOperation::Write(key, change))
 }
 
-/// The one key of a write, and the place of its value.
-fn one_key<'a>(at: &At<'a>) -> Read<(&'a str, At<'a>)> {
-    let object = at.any_object("an object of one key and its value")?;
+/// Returns the only key of a write, and its value.
+fn one_key<'a>(input: &Input<'a>) -> ReadResult<(&'a str, Input<'a>)> {
+    let object = input.any_object("an object of one key and its value")?;
     let mut fields = object.fields();
     match (fields.next(), fields.next()) {
         (Some(field), None) => Ok(field),
@@ -436,18 +451,18 @@ fn one_key<'a>(at: &At<'a>) -> Read<(&'a str, At<'a>)> {
             let message = format!(
                 "{count} keys are not allowed: exactly one, since a write to several at once would be a transaction"
             );
-            Err(ScenarioError::new(at.pointer.clone(), message))
+            Err(ScenarioError::new(input.pointer.clone(), message))
         }
     }
 }
 
-/// A list of different keys.
-fn keys(at: &At<'_>, mentioned: &mut Mentioned) -> Read<KeySet> {
+/// Reads a list of distinct keys.
+fn keys(input: &Input<'_>, symbols: &mut SymbolTable) -> ReadResult<KeySet> {
     let mut keys = KeySet::default();
-    for at in at.list(1..=limits::KEYS, "keys")? {
-        let key = mentioned.key(at.name(limits::NAME_CHARS)?, &at)?;
+    for input in input.list(1..=limits::KEYS, "keys")? {
+        let key = symbols.key(input.name()?, &input)?;
         if keys.contains(key) {
-            return Err(at.refuse("it is in the list already; each key once"));
+            return Err(input.refuse("it is in the list already; each key once"));
         }
         keys.insert(key);
     }

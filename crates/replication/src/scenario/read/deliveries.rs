@@ -1,44 +1,46 @@
-//! Reading the messages whose arrival the scenario decides.
+//! Reads `deliveries`: the messages whose arrival time or loss is fixed by the scenario.
 
 use super::places;
-use super::reader::{Object, Read};
+use super::reader::Object;
 use crate::primitives::ids::Place;
 use crate::primitives::names::MessageKind;
 use crate::primitives::ordered::Ordered;
 use crate::primitives::time::SimTime;
+use crate::scenario::error::ReadResult;
 use crate::scenario::fields::objects;
 use crate::scenario::limits;
 use crate::scenario::{Delivery, Names};
 use crate::trace::{Kind, Record, Seq};
 
-/// Reads them. No message can be named twice.
-pub(crate) fn read(root: &Object<'_>, names: &Names) -> Read<Vec<Delivery>> {
-    let Some(at) = root.optional("deliveries") else {
+/// Reads the list. No message can be named twice.
+pub(crate) fn read(root: &Object<'_>, names: &Names) -> ReadResult<Vec<Delivery>> {
+    let Some(input) = root.optional("deliveries") else {
         return Ok(Vec::new());
     };
     let mut deliveries: Vec<Delivery> = Vec::new();
-    for at in at.list(0..=limits::DELIVERIES, "messages")? {
-        let entry = at.object(objects::DELIVERY)?;
-        let most = limits::RECORDS.end();
+    for input in input.list(0..=limits::DELIVERIES, "messages")? {
+        let entry = input.object(objects::DELIVERY)?;
         let delivery = Delivery {
-            message: entry.at("message").one_of(&MessageKind::NAMED)?,
-            from: places::place(&entry.at("from"), names)?,
-            to: places::place(&entry.at("to"), names)?,
-            number: entry.or("number", 1, |at| at.whole(1..=*most))? as u32,
+            message: entry.field("message").one_of(&MessageKind::NAMED)?,
+            from: places::place(&entry.field("from"), names)?,
+            to: places::place(&entry.field("to"), names)?,
+            number: entry.uint_or("number", 1, 1..=*limits::RECORDS.end())? as u32,
             arrives: match entry.exactly_one(&["at_ms", "at_us", "lost"])? {
-                ("at_ms", at) => Some(SimTime(at.ms_as_us(limits::TIME_MS)?)),
-                ("at_us", at) => Some(SimTime(at.whole(0..=limits::TIME_MS.end() * 1000)?)),
-                (_, at) if at.boolean()? => None,
-                (_, at) => return Err(at.refuse("true, or when it arrives as at_ms or at_us")),
+                ("at_ms", input) => Some(SimTime(input.ms_as_us(limits::TIME_MS)?)),
+                ("at_us", input) => Some(SimTime(input.uint(0..=limits::TIME_MS.end() * 1000)?)),
+                (_, input) if input.boolean()? => None,
+                (_, input) => {
+                    return Err(input.refuse("true, or when it arrives as at_ms or at_us"));
+                }
             },
         };
-        let is_same = |other: &Delivery| {
+        let is_same_message = |other: &Delivery| {
             let arrives = delivery.arrives;
             Delivery { arrives, ..*other } == delivery
         };
-        if deliveries.iter().any(is_same) {
+        if deliveries.iter().any(is_same_message) {
             let allowed = "an entry has this message already; each message once";
-            return Err(entry.at("message").refuse(allowed));
+            return Err(entry.field("message").refuse(allowed));
         }
         deliveries.push(delivery);
     }
@@ -46,11 +48,11 @@ pub(crate) fn read(root: &Object<'_>, names: &Names) -> Read<Vec<Delivery>> {
 }
 
 impl Delivery {
-    /// Each message that these records send, with the entry of `deliveries` that names it and leaves its arrival as it is.
-    /// The records are those of a run, from its start.
+    /// Returns each message that the records send, as the entry of `deliveries` that would name it and keep its arrival as it is.
+    /// `records` must begin at the start of the run.
     #[doc(hidden)]
     pub fn of_each_sent(records: &[Record]) -> impl Iterator<Item = (Seq, Delivery)> {
-        let mut counted: Ordered<(Place, Place, MessageKind), u32> = Ordered::default();
+        let mut sent_counts: Ordered<(Place, Place, MessageKind), u32> = Ordered::default();
         records.iter().filter_map(move |record| {
             let Kind::Sent {
                 from,
@@ -62,7 +64,7 @@ impl Delivery {
             else {
                 return None;
             };
-            let number = counted.or_insert((from, to, message), 0);
+            let number = sent_counts.or_insert((from, to, message), 0);
             *number += 1;
             Some((
                 record.seq,

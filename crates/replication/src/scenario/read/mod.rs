@@ -1,4 +1,4 @@
-//! Reads a document into a [`Scenario`]. All input is checked here.
+//! Reads a JSON document into a [`Scenario`], and applies changes to one. All input is validated here.
 //!
 //! Fields are read in a fixed order, and the error is about the first wrong one. Keys and texts are numbered in the
 //! order of their first mention: the clients come first, then the script. So a new entry of the script changes no
@@ -9,14 +9,14 @@ pub(crate) mod clients;
 pub(crate) mod declared;
 pub(crate) mod delays;
 pub(crate) mod deliveries;
-pub(crate) mod kinds;
+pub(crate) mod interner;
 pub(crate) mod lenient_json;
 pub(crate) mod network;
-pub(crate) mod numbered;
 pub(crate) mod pins;
 pub(crate) mod places;
 pub(crate) mod playground;
 mod promises;
+pub(crate) mod protocol;
 pub(crate) mod puzzle;
 pub(crate) mod reader;
 pub(crate) mod reads;
@@ -31,6 +31,7 @@ pub(crate) mod visible;
 use serde_json::{Map, Value as Json};
 use text::language::in_english;
 
+use super::error::{ReadResult, ScenarioError};
 use super::fields::objects;
 use super::{
     Expect, Goal, Intervention, Limits, Names, Narration, NarrationEvent, Options, ProtocolKind,
@@ -39,19 +40,18 @@ use super::{
 use super::{limits, pointer};
 use crate::primitives::promise::Promise;
 use crate::primitives::time::SimTime;
-use clients::Mentioned;
-use reader::{At, Object, Read};
+use clients::SymbolTable;
+use reader::{Input, Object};
 
-use reader::ScenarioError;
-
-pub(super) fn from_bytes(bytes: &[u8]) -> Read<Scenario> {
-    spell_out_and_read(reader::parse(bytes)?)
+pub(super) fn from_bytes(bytes: &[u8]) -> ReadResult<Scenario> {
+    expand_and_read(reader::parse(bytes)?)
 }
 
-pub(super) fn from_typed(bytes: &[u8]) -> Read<Scenario> {
+/// Reads hand-written JSON, which may have comments, trailing commas and the like.
+pub(super) fn from_typed(bytes: &[u8]) -> ReadResult<Scenario> {
     // Large files come from programs. They are plain JSON, and need not be rewritten first.
     if let Ok(document @ Json::Object(_)) = reader::parse(bytes) {
-        return spell_out_and_read(document);
+        return expand_and_read(document);
     }
     if bytes.len() > limits::FILE_BYTES {
         return from_bytes(bytes);
@@ -65,20 +65,22 @@ pub(super) fn from_typed(bytes: &[u8]) -> Read<Scenario> {
     from_bytes(lenient_json::as_json(&text)?.as_bytes())
 }
 
-pub(super) fn from_document(document: Json) -> Read<Scenario> {
-    spell_out_and_read(reader::within_depth(document)?)
+pub(super) fn from_document(document: Json) -> ReadResult<Scenario> {
+    expand_and_read(reader::within_depth(document)?)
 }
 
-/// In any language of the page, documents and errors are English and have the names as they were written.
-fn spell_out_and_read(mut document: Json) -> Read<Scenario> {
+/// Expands `/protocol/names` and `preset` into the fields that they stand for, and reads the result.
+///
+/// This runs in English whatever the UI's language, so that documents and errors are English and names stay untranslated.
+fn expand_and_read(mut document: Json) -> ReadResult<Scenario> {
     in_english(|| {
-        pins::spell_out(&mut document)?;
-        read(systems::spelled_out(document)?)
+        pins::expand_names(&mut document)?;
+        read(systems::expand_preset(document)?)
     })
 }
 
-/// Reads the document of a scenario after a change. Even if it has lost its words, it is about what its story was about.
-fn changed(before: &Scenario, document: Json) -> Read<Scenario> {
+/// Reads a changed document of `before`. If that has lost its captions, the scenario keeps its old [`Scenario::about`].
+fn read_changed(before: &Scenario, document: Json) -> ReadResult<Scenario> {
     let mut scenario = from_document(document)?;
     if scenario.about.is_empty() {
         scenario.about.clone_from(&before.about);
@@ -89,15 +91,18 @@ fn changed(before: &Scenario, document: Json) -> Read<Scenario> {
 pub(super) fn with_all<'a>(
     scenario: &Scenario,
     changes: impl IntoIterator<Item = (&'a str, Json)>,
-) -> Read<Scenario> {
+) -> ReadResult<Scenario> {
     let mut document = scenario.document.clone();
     for (pointer, value) in changes {
         systems::put(&mut document, pointer, value)?;
     }
-    changed(scenario, document)
+    read_changed(scenario, document)
 }
 
-pub(super) fn with_throughout(scenario: &Scenario, changes: &[(String, Json)]) -> Read<Scenario> {
+pub(super) fn with_throughout(
+    scenario: &Scenario,
+    changes: &[(String, Json)],
+) -> ReadResult<Scenario> {
     let mut document = scenario.document.clone();
     for (pointer, value) in changes {
         systems::put(&mut document, pointer, value.clone())?;
@@ -108,30 +113,26 @@ pub(super) fn with_throughout(scenario: &Scenario, changes: &[(String, Json)]) -
             let Some(set) = entry.get_mut("set").and_then(Json::as_object_mut) else {
                 continue;
             };
-            let inside = |place: &str, of: &str| {
-                let rest = place.strip_prefix(of);
-                rest.filter(|rest| rest.is_empty() || rest.starts_with('/'))
-                    .map(str::to_owned)
-            };
-            for (pointer, value) in changes {
-                set.retain(|place, _| inside(place, pointer).is_none());
-                for (place, put) in set.iter_mut() {
-                    if let Some(rest) = inside(pointer, place) {
-                        pointer::put(put, &rest, value.clone())?;
+            for (changed, value) in changes {
+                // Drop what the script sets at or below the change, and patch the objects that it sets above.
+                set.retain(|scripted, _| pointer::relative_to(scripted, changed).is_none());
+                for (scripted, scripted_value) in set.iter_mut() {
+                    if let Some(relative) = pointer::relative_to(changed, scripted) {
+                        pointer::put(scripted_value, relative, value.clone())?;
                     }
                 }
             }
         }
         script.retain(|entry| entry.get("set") != Some(&Json::Object(Map::new())));
     }
-    changed(scenario, document)
+    read_changed(scenario, document)
 }
 
 pub(super) fn with_intervention(
     scenario: &Scenario,
-    at: SimTime,
+    time: SimTime,
     intervention: Json,
-) -> Read<Scenario> {
+) -> ReadResult<Scenario> {
     let mut document = scenario.document.clone();
     let fields = document
         .as_object_mut()
@@ -143,19 +144,19 @@ pub(super) fn with_intervention(
         .as_array_mut()
         .expect("a scenario's script is a list");
     // The script that was read may be in another order than the document, so each entry's time is looked up.
-    let time_of = |number: usize| {
+    let time_of = |index: usize| {
         let entry = scenario
             .script
             .iter()
-            .find(|entry| usize::from(entry.entry) == number);
+            .find(|entry| usize::from(entry.entry) == index);
         entry.map(|entry| entry.at)
     };
-    let mut number = 0;
+    let mut index = 0;
     script.retain(|entry| {
         let by_hand = entry.get("by_hand") == Some(&Json::Bool(true));
-        let later = time_of(number) > Some(at);
-        number += 1;
-        !(by_hand && later)
+        let is_later = time_of(index) > Some(time);
+        index += 1;
+        !(by_hand && is_later)
     });
     let mut entry = match intervention {
         Json::Object(fields) => fields,
@@ -165,54 +166,57 @@ pub(super) fn with_intervention(
             return Err(ScenarioError::new(pointer, message));
         }
     };
-    entry.insert("at_us".to_owned(), at.0.into());
+    entry.insert("at_us".to_owned(), time.0.into());
     entry.insert("by_hand".to_owned(), true.into());
     script.push(Json::Object(entry));
-    changed(scenario, document)
+    read_changed(scenario, document)
 }
 
 pub(super) fn in_force(scenario: &Scenario, entries: usize) -> Json {
-    let mut parts = settings::extract(&scenario.document);
+    let mut settings_document = settings::extract_document(&scenario.document);
     let script = scenario.document.get("script").and_then(Json::as_array);
     for entry in scenario.script.iter().take(entries) {
-        let written = script.and_then(|script| script.get(usize::from(entry.entry)));
-        let set = written.and_then(|written| written.get("set")?.as_object());
+        let entry_json = script.and_then(|script| script.get(usize::from(entry.entry)));
+        let set = entry_json.and_then(|entry_json| entry_json.get("set")?.as_object());
         for (pointer, value) in set.into_iter().flatten() {
             // This can't fail, since it worked when the script was read.
-            let _ = pointer::put(&mut parts, pointer, value.clone());
+            let _ = pointer::put(&mut settings_document, pointer, value.clone());
         }
     }
-    parts
+    settings_document
 }
 
-fn read(document: Json) -> Read<Scenario> {
-    let root = At::root(&document).object(objects::ROOT)?;
-    let version = root.at("version");
+fn read(document: Json) -> ReadResult<Scenario> {
+    let root = Input::root(&document).object(objects::ROOT)?;
+    let version = root.field("version");
     let is_newer = version.json().and_then(Json::as_u64) > Some(limits::VERSION);
-    let why = if is_newer {
+    let hint = if is_newer {
         ". This file is for a newer version of Replicascope"
     } else {
         ""
     };
-    version.whole_of(limits::VERSION..=limits::VERSION, why)?;
-    let title = root.at("title").name(limits::TITLE_CHARS)?.to_owned();
+    version.uint_with_hint(limits::VERSION..=limits::VERSION, hint)?;
+    let title = root
+        .field("title")
+        .nonempty_text(limits::TITLE_CHARS)?
+        .to_owned();
     let story = root
-        .or("story", "", |at| at.text(limits::STORY_CHARS))?
+        .read_or("story", "", |input| input.text(limits::STORY_CHARS))?
         .to_owned();
     let chapter = root
-        .or("chapter", "", |at| at.name(limits::NAME_CHARS))?
+        .read_or("chapter", "", |input| input.name())?
         .to_owned();
-    root.or("language", "", |at| at.name(limits::NAME_CHARS))?;
-    let seed = root.or("seed", 1, |at| at.whole(0..=limits::INTEGER_MAX))?;
+    root.read_or("language", "", |input| input.name())?;
+    let seed = root.uint_or("seed", 1, 0..=limits::INTEGER_MAX)?;
     let (mut structure, mut settings, regions) = settings::read(&document, &root)?;
-    let mut mentioned = Mentioned::new(&structure, &settings.paths);
-    let (clients, region_by_client) = clients::read(&root, &regions.names, &mut mentioned)?;
+    let mut symbols = SymbolTable::new(&structure, &settings.paths);
+    let (clients, region_by_client) = clients::read(&root, &regions.names, &mut symbols)?;
     structure.region_by_client = region_by_client;
-    pins::mention(&document, &mut mentioned)?;
-    settings::by_key(
+    pins::declare_first_values(&document, &mut symbols)?;
+    settings::read_per_key(
         &document,
         &root,
-        &mentioned.keys,
+        &symbols.keys,
         &regions,
         &mut structure,
         &mut settings,
@@ -230,24 +234,24 @@ fn read(document: Json) -> Read<Scenario> {
         &structure,
         &settings,
         &clients,
-        &mut mentioned,
+        &mut symbols,
         &names,
     )?;
     let deliveries = deliveries::read(&root, &names)?;
-    let shown_as = shown_as::read(&root, &mentioned.keys)?;
-    names.keys = mentioned.keys;
-    names.texts = mentioned.texts.into_names();
-    names.items = mentioned.items;
-    names.idempotency_keys = mentioned.idempotency_keys.into_names();
+    let shown_as = shown_as::read(&root, &symbols.keys)?;
+    names.keys = symbols.keys;
+    names.texts = symbols.texts.into_names();
+    names.items = symbols.items;
+    names.idempotency_keys = symbols.idempotency_keys.into_names();
     let limits = limits(&root, &structure)?;
     let knobs = knobs(&root)?;
     let narration = narration(&root)?;
     let expect = promises::expect(&root)?;
     let about = about(&narration, &expect);
-    let goal = root.unless_null("goal").map(|at| goal(&at)).transpose()?;
+    let goal = root.unless_null("goal").as_ref().map(goal).transpose()?;
     puzzle::read(&root)?;
-    root.or("playground", None, |at| {
-        at.one_of(&playground::PlaygroundScene::NAMED).map(Some)
+    root.read_or("playground", None, |input| {
+        input.one_of(&playground::PlaygroundScene::NAMED).map(Some)
     })?;
     let mut scenario = Scenario {
         title,
@@ -270,19 +274,21 @@ fn read(document: Json) -> Read<Scenario> {
         document,
     };
     complete_options(&mut scenario);
+    variants::check(&scenario)?;
     applications::finish(&mut scenario)?;
     pins::finish(&mut scenario)?;
     Ok(scenario)
 }
 
-/// Gives all options the keys' first values. Options change once at a moment, so each `set` has those of the moment's last one.
+/// Copies the keys' initial values into all options. Options change only once at a given time, so all `set` entries of the same
+/// time get the options of the last one.
 fn complete_options(scenario: &mut Scenario) {
     let first_values = pins::first_values::by_key(scenario);
     let mut later: Option<(SimTime, &Options)> = None;
     for entry in scenario.script.iter_mut().rev() {
         if let Intervention::Set(settings) = &mut entry.does {
             match later {
-                Some((at, options)) if at == entry.at => settings.options.clone_from(options),
+                Some((time, options)) if time == entry.at => settings.options.clone_from(options),
                 _ => settings.options.first_values.clone_from(&first_values),
             }
             later = Some((entry.at, &settings.options));
@@ -291,68 +297,73 @@ fn complete_options(scenario: &mut Scenario) {
     scenario.settings.options.first_values = first_values;
 }
 
-fn limits(root: &Object<'_>, structure: &Structure) -> Read<Limits> {
+fn limits(root: &Object<'_>, structure: &Structure) -> ReadResult<Limits> {
     let empty = Map::new();
     let object = match root.optional("limits") {
-        Some(at) => at.object(objects::LIMITS)?,
+        Some(input) => input.object(objects::LIMITS)?,
         None => Object::empty("/limits", &empty),
     };
-    let time_us = object.or("time_ms", 10_000_000, |at| at.ms_as_us(limits::RUN_MS))?;
-    let counts_in_vectors =
+    let time_us = object.read_or("time_ms", 10_000_000, |input| {
+        input.ms_as_us(limits::RUN_MS)
+    })?;
+    let uses_version_vectors =
         structure.kind == ProtocolKind::MultiLeader || structure.versions == Versions::Dotted;
-    let (operations_max, why) = if counts_in_vectors {
+    let (operations_max, hint) = if uses_version_vectors {
         (limits::OPERATIONS_OF_VECTORS, " (version vectors)")
     } else {
         (*limits::OPERATIONS.end(), "")
     };
     Ok(Limits {
         time: SimTime(time_us),
-        records: object.or("records", 500_000, |at| at.whole(limits::RECORDS))? as u32,
-        operations: object.or("operations", operations_max, |at| {
-            at.whole_of(*limits::OPERATIONS.start()..=operations_max, why)
+        records: object.uint_or("records", 500_000, limits::RECORDS)? as u32,
+        operations: object.read_or("operations", operations_max, |input| {
+            input.uint_with_hint(*limits::OPERATIONS.start()..=operations_max, hint)
         })? as u32,
-        in_flight: object.or("in_flight", *limits::IN_FLIGHT.end(), |at| {
-            at.whole(limits::IN_FLIGHT)
-        })? as u32,
+        in_flight: object.uint_or("in_flight", *limits::IN_FLIGHT.end(), limits::IN_FLIGHT)? as u32,
     })
 }
 
-fn knobs(root: &Object<'_>) -> Read<Vec<String>> {
-    let Some(at) = root.optional("knobs") else {
+fn knobs(root: &Object<'_>) -> ReadResult<Vec<String>> {
+    let Some(input) = root.optional("knobs") else {
         return Ok(Vec::new());
     };
-    pointers(&at, limits::KNOBS)
+    pointers(&input, limits::KNOBS)
 }
 
-fn pointers(at: &At<'_>, most: usize) -> Read<Vec<String>> {
-    let pointer = |at: &At<'_>| match at.name(limits::POINTER_CHARS)? {
+fn pointers(input: &Input<'_>, max_count: usize) -> ReadResult<Vec<String>> {
+    let pointer = |input: &Input<'_>| match input.nonempty_text(limits::POINTER_CHARS)? {
         pointer if pointer.starts_with('/') => Ok(pointer.to_owned()),
-        _ => Err(at.refuse("a JSON pointer, as /reads/policy")),
+        _ => Err(input.refuse("a JSON pointer, as /reads/policy")),
     };
-    at.list(0..=most, "JSON pointers")?
+    input
+        .list(0..=max_count, "JSON pointers")?
         .iter()
         .map(pointer)
         .collect()
 }
 
-fn narration(root: &Object<'_>) -> Read<Vec<Narration>> {
-    let Some(at) = root.optional("narration") else {
+fn narration(root: &Object<'_>) -> ReadResult<Vec<Narration>> {
+    let Some(input) = root.optional("narration") else {
         return Ok(Vec::new());
     };
-    let line = |at: &At<'_>| {
-        let line = at.object(objects::NARRATION)?;
+    let line = |input: &Input<'_>| {
+        let line = input.object(objects::NARRATION)?;
         Ok(Narration {
-            on: narration_event(&line.at("on"))?,
-            say: line.at("say").name(limits::SAY_CHARS)?.to_owned(),
+            on: narration_event(&line.field("on"))?,
+            say: line
+                .field("say")
+                .nonempty_text(limits::SAY_CHARS)?
+                .to_owned(),
         })
     };
-    at.list(0..=limits::NARRATION, "lines")?
+    input
+        .list(0..=limits::NARRATION, "lines")?
         .iter()
         .map(line)
         .collect()
 }
 
-/// The standard promises that a story expects a verdict on or mentions.
+/// Returns the standard promises that a story expects a verdict on, or has a caption for.
 fn about(narration: &[Narration], expect: &Expect) -> Vec<Promise> {
     let mut about = expect.standard_promises();
     if narration.is_empty() || about.is_empty() {
@@ -400,8 +411,8 @@ pub(super) fn narration_events() -> Vec<String> {
     plain.chain(broken).collect()
 }
 
-fn narration_event(at: &At<'_>) -> Read<NarrationEvent> {
-    let broken = at.as_str().and_then(|text| text.strip_prefix("broken:"));
+fn narration_event(input: &Input<'_>) -> ReadResult<NarrationEvent> {
+    let broken = input.as_str().and_then(|text| text.strip_prefix("broken:"));
     if let Some(promise) = broken.and_then(Promise::named)
         && promise.is_standard()
     {
@@ -409,40 +420,40 @@ fn narration_event(at: &At<'_>) -> Read<NarrationEvent> {
     }
     let event = PLAIN_EVENTS
         .iter()
-        .find(|(name, _)| at.as_str() == Some(name));
+        .find(|(name, _)| input.as_str() == Some(name));
     event
         .map(|(_, event)| *event)
-        .ok_or_else(|| at.refuse(narration_events().join(", ")))
+        .ok_or_else(|| input.refuse(narration_events().join(", ")))
 }
 
-fn goal(at: &At<'_>) -> Read<Goal> {
-    let object = at.object(objects::GOAL)?;
+fn goal(input: &Input<'_>) -> ReadResult<Goal> {
+    let object = input.object(objects::GOAL)?;
     let keep = promises::list(&object, "keep", &[], &mut Vec::new())?;
     let stale_reads = object.unless_null("stale_reads");
     let stale_reads = stale_reads
-        .map(|at| at.whole(0..=u32::MAX.into()))
+        .map(|input| input.uint(0..=u32::MAX.into()))
         .transpose()?;
     if keep.is_empty() && stale_reads.is_none() {
-        return Err(at.refuse("a goal with keep or stale_reads"));
+        return Err(input.refuse("a goal with keep or stale_reads"));
     }
-    let locked = object.at("locked");
+    let locked = object.field("locked");
     if !matches!(locked.json(), None | Some(Json::Bool(_))) {
-        pointers(&locked, limits::KNOBS).map_err(|refused| refused.or("true"))?;
+        pointers(&locked, limits::KNOBS).map_err(|refused| refused.also_allowing("true"))?;
     }
     let mut answer = Vec::new();
-    if let Some(at) = object.optional("answer") {
-        let changes = at.json().and_then(Json::as_object);
+    if let Some(input) = object.optional("answer") {
+        let changes = input.json().and_then(Json::as_object);
         let is_pointer = |name: &String| name.starts_with('/');
         let Some(changes) = changes.filter(|changes| changes.keys().all(is_pointer)) else {
-            return Err(at.refuse("an object, as {\"/reads/policy\": \"leader\"}"));
+            return Err(input.refuse("an object, as {\"/reads/policy\": \"leader\"}"));
         };
         answer.extend(changes.clone());
     }
     Ok(Goal {
         keep,
-        stale_reads: stale_reads.map(|most| most as u32),
-        seeds: object.or("seeds", 50, |at| at.whole(limits::GOAL_SEEDS))? as u32,
-        least: object.or("least", Vec::new(), |at| pointers(&at, limits::LEAST))?,
+        stale_reads: stale_reads.map(|max| max as u32),
+        seeds: object.uint_or("seeds", 50, limits::GOAL_SEEDS)? as u32,
+        least: object.read_or("least", Vec::new(), |input| pointers(&input, limits::LEAST))?,
         answer,
     })
 }

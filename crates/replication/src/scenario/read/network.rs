@@ -1,26 +1,26 @@
-//! Reads the field `network`: what delays and loses messages, and how far regions are apart.
+//! Reads the field `network`: delays, losses, the parts of the replication lag, and the distances between regions.
 
 use serde_json::Value as Json;
 
 use super::places;
-use super::reader::Read;
 use crate::primitives::delay::Delay;
 use crate::primitives::jitter::Spells;
+use crate::scenario::error::ReadResult;
 use crate::scenario::fields::{self, objects};
 use crate::scenario::limits;
 use crate::scenario::{LagPlaces, LagSpikes, NetworkSettings};
 
-/// The highest default jitter between clients and replicas: the 99th percentile of a delay over its median. Replicas
-/// may be far behind although the way to their clients is no worse than usual.
+/// The cap on the default jitter (p99 / median) between clients and replicas. Replicas may lag a lot although the links to their
+/// clients are no worse than usual.
 const CLIENT_JITTER_MAX: f64 = 2.0;
 
-/// The delay of a message between replicas, unless the scenario says it, in milliseconds.
-pub const PEER_MS: u32 = fields::PEER_MS.usual as u32;
+/// The default delay of a message between replicas, in milliseconds.
+pub const PEER_MS: u32 = fields::PEER_MS.default_value as u32;
 
-/// One way between regions whose names are unknown, in microseconds.
-const DISTANCE_US: u64 = 40_000;
+/// The one-way delay between regions whose names are not in [`KNOWN`].
+const DEFAULT_DISTANCE_US: u64 = 40_000;
 
-/// One way between regions with well-known names, in microseconds: half the round trip.
+/// The one-way delay between regions with well-known names, in microseconds: half the round trip.
 pub(crate) const KNOWN: [(&str, &str, u64); 5] = [
     ("us-east", "eu-west", 40_000),
     ("us-east", "us-west", 43_500),
@@ -29,8 +29,8 @@ pub(crate) const KNOWN: [(&str, &str, u64); 5] = [
     ("london", "frankfurt", 6_000),
 ];
 
-/// Reads the network. Each of its fields has been checked by itself.
-pub(crate) fn read(document: &Json, regions: &[String]) -> Read<NetworkSettings> {
+/// Reads the network, whose fields must already have been validated one by one.
+pub(crate) fn read(document: &Json, regions: &[String]) -> ReadResult<NetworkSettings> {
     let lag_ms = fields::REPLICATION_LAG_MS.get(document);
     let jitter = fields::JITTER.get(document);
     let peer_ms = fields::PEER_MS.get(document);
@@ -39,7 +39,7 @@ pub(crate) fn read(document: &Json, regions: &[String]) -> Read<NetworkSettings>
         median_ms,
         p99_over_p50: jitter,
     };
-    let [unsent, on_the_wire, unapplied] = lag_places(document, lag_ms, peer_ms)?;
+    let [unsent, on_the_wire, unapplied] = split_lag_ms(document, lag_ms, peer_ms)?;
     Ok(NetworkSettings {
         replication: jittered(lag_ms),
         lag: LagPlaces {
@@ -68,11 +68,11 @@ pub(crate) fn read(document: &Json, regions: &[String]) -> Read<NetworkSettings>
     })
 }
 
-/// How much of the lag is unsent, on the wire, and unapplied, in milliseconds. Unless the wire has a share, it takes as long
-/// as for any other message. If only the whole lag is given, the rest is split in half.
-fn lag_places(document: &Json, lag_ms: f64, peer_ms: f64) -> Read<[f64; 3]> {
+/// Splits the lag into `[unsent, on the wire, unapplied]`. Unless the wire has a share, it takes as long as for any other message.
+/// Without `lag_split`, the rest is split in half.
+fn split_lag_ms(document: &Json, lag_ms: f64, peer_ms: f64) -> ReadResult<[f64; 3]> {
     let on_the_wire = peer_ms.min(lag_ms);
-    let Some(at) = fields::LAG_SPLIT.place(document) else {
+    let Some(input) = fields::LAG_SPLIT.input(document) else {
         if lags_at_leader(document) {
             return Ok([lag_ms - on_the_wire, on_the_wire, 0.0]);
         }
@@ -84,15 +84,15 @@ fn lag_places(document: &Json, lag_ms: f64, peer_ms: f64) -> Read<[f64; 3]> {
         fields::LAG_ON_WIRE.get(document),
         fields::LAG_UNAPPLIED.get(document),
     ];
-    let all: f64 = shares.iter().sum();
-    if all <= 0.0 {
-        return Err(at.refuse("at least one share above 0"));
+    let total: f64 = shares.iter().sum();
+    if total <= 0.0 {
+        return Err(input.refuse("at least one share above 0"));
     }
     if fields::LAG_ON_WIRE.written(document).is_none() {
-        let [unsent, _, unapplied] = shares.map(|share| (lag_ms - on_the_wire) * share / all);
+        let [unsent, _, unapplied] = shares.map(|share| (lag_ms - on_the_wire) * share / total);
         return Ok([unsent, on_the_wire, unapplied]);
     }
-    Ok(shares.map(|share| lag_ms * share / all))
+    Ok(shares.map(|share| lag_ms * share / total))
 }
 
 /// Kafka's followers have nothing to apply. So with `acks=1`, a lagging write has not been fetched yet.
@@ -101,8 +101,8 @@ fn lags_at_leader(document: &Json) -> bool {
         && fields::ACK_MODE.chosen(document) == Some("in_sync")
 }
 
-/// The times in which the lag is higher than usual. Then it is divided like a usual lag of that length.
-fn lag_spikes(document: &Json, lag_ms: f64, peer_ms: f64) -> Read<Option<LagSpikes>> {
+/// Reads `lag_spikes`. The lag during a spike is split like a usual lag of that length.
+fn lag_spikes(document: &Json, lag_ms: f64, peer_ms: f64) -> ReadResult<Option<LagSpikes>> {
     let Some(to_ms) = fields::SPIKES_TO_MS.given(document) else {
         return Ok(None);
     };
@@ -111,13 +111,14 @@ fn lag_spikes(document: &Json, lag_ms: f64, peer_ms: f64) -> Read<Option<LagSpik
     let lasts_us = fields::SPIKES_FOR_MS.get(document).max(to_us).max(1);
     let every_us = fields::SPIKES_EVERY_MS.given(document);
     let every_us = every_us.unwrap_or(10 * lasts_us).max(lasts_us);
-    let usual = lag_places(document, lag_ms, peer_ms)?;
-    let high = lag_places(document, to_ms.max(lag_ms), peer_ms)?;
-    let more_us = |place: usize| ((high[place] - usual[place]) * 1000.0 + 0.5) as u64;
+    let usual = split_lag_ms(document, lag_ms, peer_ms)?;
+    let peak = split_lag_ms(document, to_ms.max(lag_ms), peer_ms)?;
+    let extra_us = |part: usize| ((peak[part] - usual[part]) * 1000.0 + 0.5) as u64;
+    let [unsent_us, on_the_wire_us, unapplied_us] = [0, 1, 2].map(extra_us);
     Ok(Some(LagSpikes {
-        unsent_us: more_us(0),
-        on_the_wire_us: more_us(1),
-        unapplied_us: more_us(2),
+        unsent_us,
+        on_the_wire_us,
+        unapplied_us,
         spells: Spells { lasts_us, every_us },
         together: fields::SPIKES_TOGETHER.get(document),
     }))
@@ -133,49 +134,49 @@ impl NetworkSettings {
     }
 }
 
-/// One way between regions, row by row, and 0 within a region. A distance given for the pair counts first, then one
-/// given for any pair, then one that is known for their names.
-fn distances(document: &Json, regions: &[String]) -> Read<Vec<u64>> {
-    let any_two = fields::DISTANCE_MS.get(document);
+/// Returns the one-way delays between regions as a row-major matrix, with 0 within a region. An entry of `distances` takes
+/// precedence, then `distance_ms`, then the value that is known for the names.
+fn distances(document: &Json, regions: &[String]) -> ReadResult<Vec<u64>> {
+    let uniform_us = fields::DISTANCE_MS.get(document);
     let count = regions.len().max(1);
-    let mut rows = vec![0; count * count];
+    let mut matrix = vec![0; count * count];
     for from in 0..regions.len() {
         for to in (0..regions.len()).filter(|to| *to != from) {
-            rows[from * count + to] =
-                any_two.unwrap_or_else(|| known(&regions[from], &regions[to]));
+            matrix[from * count + to] =
+                uniform_us.unwrap_or_else(|| known_distance_us(&regions[from], &regions[to]));
         }
     }
-    let Some(at) = fields::DISTANCES.place(document) else {
-        return Ok(rows);
+    let Some(input) = fields::DISTANCES.input(document) else {
+        return Ok(matrix);
     };
-    let pairs = count * (count - 1) / 2;
-    let mut written = Vec::new();
-    for at in at.list(0..=pairs, "pairs of regions")? {
-        let pair = at.object(objects::DISTANCE)?;
-        let between = pair.at("between");
-        let two = between.list(2..=2, "regions")?;
-        let one = usize::from(places::region(&two[0], regions)?.0);
-        let other = usize::from(places::region(&two[1], regions)?.0);
-        if one == other {
+    let max_pairs = count * (count - 1) / 2;
+    let mut seen_pairs = Vec::new();
+    for input in input.list(0..=max_pairs, "pairs of regions")? {
+        let pair = input.object(objects::DISTANCE)?;
+        let between = pair.field("between");
+        let names = between.list(2..=2, "regions")?;
+        let a = usize::from(places::region(&names[0], regions)?.0);
+        let b = usize::from(places::region(&names[1], regions)?.0);
+        if a == b {
             return Err(between.refuse("two different regions"));
         }
-        let place = one.min(other) * count + one.max(other);
-        if written.contains(&place) {
+        let pair_index = a.min(b) * count + a.max(b);
+        if seen_pairs.contains(&pair_index) {
             return Err(between.refuse("it is in the list already; each pair once"));
         }
-        written.push(place);
-        let us = pair.at("ms").fractional_ms_as_us(limits::LAG_MS)?;
-        rows[one * count + other] = us;
-        rows[other * count + one] = us;
+        seen_pairs.push(pair_index);
+        let us = pair.field("ms").fractional_ms_as_us(limits::LAG_MS)?;
+        matrix[a * count + b] = us;
+        matrix[b * count + a] = us;
     }
-    Ok(rows)
+    Ok(matrix)
 }
 
-fn known(one: &str, other: &str) -> u64 {
-    let same =
-        |(a, b, _): &&(&str, &str, u64)| (*a == one && *b == other) || (*a == other && *b == one);
+fn known_distance_us(from: &str, to: &str) -> u64 {
+    let is_match =
+        |(a, b, _): &&(&str, &str, u64)| (*a == from && *b == to) || (*a == to && *b == from);
     KNOWN
         .iter()
-        .find(same)
-        .map_or(DISTANCE_US, |(_, _, us)| *us)
+        .find(is_match)
+        .map_or(DEFAULT_DISTANCE_US, |(_, _, us)| *us)
 }

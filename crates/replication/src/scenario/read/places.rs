@@ -1,10 +1,11 @@
-//! Reads where things are: regions, the names of places, and what an entry of the script hits.
+//! Reads regions, names the nodes, and resolves names to places (network endpoints: nodes and clients) and to targets of
+//! interventions.
 
 use serde_json::Value as Json;
 
-use super::pins;
-use super::reader::{At, Object, Read, ScenarioError, listed};
+use super::reader::{Input, Object};
 use crate::primitives::ids::{ClientId, NodeId, Place, RegionId};
+use crate::scenario::error::{ReadResult, ScenarioError};
 use crate::scenario::fields::{self, objects};
 use crate::scenario::limits;
 use crate::scenario::{Names, ProtocolKind, Structure, Target, Targets};
@@ -17,20 +18,20 @@ pub(crate) struct Regions {
 }
 
 /// Reads the regions.
-pub(crate) fn regions(root: &Object<'_>) -> Read<Regions> {
+pub(crate) fn regions(root: &Object<'_>) -> ReadResult<Regions> {
     let mut regions = Regions::default();
-    let Some(at) = root.optional("regions") else {
+    let Some(input) = root.optional("regions") else {
         return Ok(regions);
     };
-    for (number, at) in at.list(limits::REGIONS, "regions")?.iter().enumerate() {
-        let region = at.object(objects::REGION)?;
-        let name = region.at("name").name(limits::NAME_CHARS)?;
+    for (number, input) in input.list(limits::REGIONS, "regions")?.iter().enumerate() {
+        let region = input.object(objects::REGION)?;
+        let name = region.field("name").name()?;
         if regions.names.iter().any(|other| other == name) {
             let allowed = "another region has this name; a name of its own";
-            return Err(region.at("name").refuse(allowed));
+            return Err(region.field("name").refuse(allowed));
         }
         regions.names.push(name.to_owned());
-        let nodes = region.or("nodes", 1, |at| at.whole(limits::NODES))?;
+        let nodes = region.uint_or("nodes", 1, limits::NODES)?;
         regions
             .by_replica
             .extend((0..nodes).map(|_| RegionId(number as u8)));
@@ -38,22 +39,20 @@ pub(crate) fn regions(root: &Object<'_>) -> Read<Regions> {
     let (nodes, most) = (regions.by_replica.len() as u64, *limits::NODES.end());
     if nodes > most {
         let message = format!("{nodes} nodes are not allowed: at most {most} in all regions");
-        return Err(ScenarioError::new(at.pointer, message));
+        return Err(ScenarioError::new(input.pointer, message));
     }
     Ok(regions)
 }
 
 /// Reads the name of a region.
-pub(crate) fn region(at: &At<'_>, regions: &[String]) -> Read<RegionId> {
-    let text = at.as_str();
-    let region = regions.iter().position(|name| text == Some(name));
-    region.map(|region| RegionId(region as u8)).ok_or_else(|| {
-        let names: Vec<&str> = regions.iter().map(String::as_str).collect();
-        match names[..] {
-            [] => at.refuse("it needs regions, and the scenario has none"),
-            _ => at.refuse(listed(&names)),
+pub(crate) fn region(input: &Input<'_>, regions: &[String]) -> ReadResult<RegionId> {
+    match input.position_in(regions) {
+        Some(index) => Ok(RegionId(index as u8)),
+        None if regions.is_empty() => {
+            Err(input.refuse("it needs regions, and the scenario has none"))
         }
-    })
+        None => Err(input.refuse(regions.join(", "))),
+    }
 }
 
 /// The names of all nodes. With one leader, the first leader is "L", and the others are "F1" and "F2". Without a
@@ -78,161 +77,200 @@ pub(crate) fn node_names(
         }
     };
     // If clients coordinate, nothing can name the proxy.
-    let proxy = structure
-        .proxy()
-        .filter(|_| !fields::clients_coordinate(document));
-    let proxy = proxy.map(|_| "proxy".to_owned());
+    let has_proxy = structure.proxy().is_some() && !fields::clients_coordinate(document);
+    let proxy = has_proxy.then(|| "proxy".to_owned());
     let managers = (1..=structure.managers).map(|number| match number {
         1 => "manager".to_owned(),
         number => format!("manager {number}"),
     });
     let replicas = structure.replicas().map(name);
     let mut names: Vec<String> = replicas.chain(proxy).chain(managers).collect();
-    pins::rename(document, &mut names[..usize::from(structure.nodes)]);
+    apply_custom_names(document, &mut names[..usize::from(structure.nodes)]);
     names
+}
+
+/// Replaces the default `names` of the replicas by those of `/protocol/names`. A replica beyond that list keeps its default name if
+/// that is free, and otherwise gets the next free one.
+pub(crate) fn apply_custom_names(document: &Json, names: &mut [String]) {
+    let custom = fields::NAMES.written(document).and_then(Json::as_array);
+    let Some(custom) = custom else { return };
+    let mut taken: Vec<String> = (custom.iter())
+        .filter_map(|name| Some(name.as_str()?.to_owned()))
+        .collect();
+    for (node, usual) in names.iter().enumerate().skip(taken.len()) {
+        let candidate = |further: usize| match (fields::KIND.get(document), further) {
+            (_, 0) => usual.clone(),
+            (ProtocolKind::SingleLeader, _) => format!("F{}", node + further),
+            (ProtocolKind::Leaderless, _) => char::from(b'A' + (node + further) as u8).to_string(),
+            (ProtocolKind::MultiLeader, _) => format!("{usual}.{further}"),
+        };
+        let free = (0..=taken.len())
+            .map(candidate)
+            .find(|name| !taken.contains(name));
+        taken.extend(free);
+    }
+    for (name, new_name) in names.iter_mut().zip(taken) {
+        *name = new_name;
+    }
 }
 
 /// Refuses names that could mean two places. Without regions, such a name is only refused if a script uses it: see
 /// [`targets`].
-pub(crate) fn check_names(root: &Object<'_>, structure: &Structure, names: &Names) -> Read<()> {
-    let taken = |name: &str| match name {
+pub(crate) fn check_names(
+    root: &Object<'_>,
+    structure: &Structure,
+    names: &Names,
+) -> ReadResult<()> {
+    let reserved = |name: &str| match name {
         "leader" | "all" => Some("it has a meaning of its own in scripts; another name"),
         _ => None,
     };
-    let at = |list: &str, i: usize| {
-        let at = root.at(list).list(0..=limits::STEPS, list)?.swap_remove(i);
-        Ok(at.any_object("an object")?.at("name"))
+    let name_field = |list: &str, i: usize| {
+        let entries = root.field(list).list(0..=limits::STEPS, list)?;
+        Ok(entries[i].any_object("an object")?.field("name"))
     };
     for (number, region) in names.regions.iter().enumerate() {
         // With many leaders, a region's leader has its name.
-        let own = (structure.kind == ProtocolKind::MultiLeader)
+        let region_leader = (structure.kind == ProtocolKind::MultiLeader)
             .then(|| structure.leader_of(RegionId(number as u8)));
-        let node = (0..).map(NodeId).zip(&names.nodes);
-        let mut others = node.filter(|(node, _)| Some(*node) != own);
-        let of_node = others.any(|(_, name)| name == region);
-        let why = of_node.then_some("a node has this name; another one");
-        if let Some(why) = why.or(taken(region)) {
-            return Err(at("regions", number)?.refuse(why));
+        let nodes = (0..).map(NodeId).zip(&names.nodes);
+        let mut others = nodes.filter(|(node, _)| Some(*node) != region_leader);
+        let is_node_name = others.any(|(_, name)| name == region);
+        let problem = is_node_name.then_some("a node has this name; another one");
+        if let Some(problem) = problem.or(reserved(region)) {
+            return Err(name_field("regions", number)?.refuse(problem));
         }
     }
     if names.regions.is_empty() {
         return Ok(());
     }
     for (number, client) in names.clients.iter().enumerate() {
-        let why = if names.regions.contains(client) {
+        let problem = if names.regions.contains(client) {
             Some("a region has this name; another one")
         } else if names.nodes.contains(client) {
             Some("a node has this name; another one")
         } else {
-            taken(client)
+            reserved(client)
         };
-        if let Some(why) = why {
-            return Err(at("clients", number)?.refuse(why));
+        if let Some(problem) = problem {
+            return Err(name_field("clients", number)?.refuse(problem));
         }
     }
     Ok(())
 }
 
-/// Reads which node an intervention hits: the name of a node, or "leader". With `replica`, only replicas are allowed.
+/// Reads which node an intervention hits: the name of a node, or "leader". With `replicas_only`, a proxy or manager is refused.
 pub(crate) fn target(
-    at: &At<'_>,
+    input: &Input<'_>,
     structure: &Structure,
     names: &Names,
-    replica: bool,
-) -> Read<Target> {
-    let nodes = if replica {
+    replicas_only: bool,
+) -> ReadResult<Target> {
+    let nodes = if replicas_only {
         &names.nodes[..usize::from(structure.nodes)]
     } else {
         &names.nodes[..]
     };
     let leader = (structure.kind == ProtocolKind::SingleLeader).then_some("leader");
-    let text = at.as_str();
-    if leader.is_some() && text == leader {
+    if leader.is_some() && input.as_str() == leader {
         return Ok(Target::Leader);
     }
-    let node = nodes.iter().position(|name| text == Some(name));
+    let node = input.position_in(nodes);
     node.map(|node| Target::Node(NodeId(node as u8)))
         .ok_or_else(|| {
             let nodes = nodes.iter().map(String::as_str);
             let allowed: Vec<&str> = leader.into_iter().chain(nodes).collect();
-            at.refuse(listed(&allowed))
+            input.refuse(allowed.join(", "))
         })
 }
 
+/// Reads the name of a client.
+pub(super) fn client(input: &Input<'_>, names: &Names) -> ReadResult<ClientId> {
+    match input.position_in(&names.clients) {
+        Some(index) => Ok(ClientId(index as u8)),
+        None => Err(input.refuse(names.clients.join(", "))),
+    }
+}
+
 /// Reads one place: the name of a node or a client.
-pub(crate) fn place(at: &At<'_>, names: &Names) -> Read<Place> {
-    let text = at.as_str();
-    let place = |names: &[String]| names.iter().position(|name| text == Some(name));
-    match (place(&names.nodes), place(&names.clients)) {
+pub(crate) fn place(input: &Input<'_>, names: &Names) -> ReadResult<Place> {
+    let node = input.position_in(&names.nodes);
+    match (node, input.position_in(&names.clients)) {
         (Some(node), None) => Ok(Place::Node(NodeId(node as u8))),
         (None, Some(client)) => Ok(Place::Client(ClientId(client as u8))),
         (Some(_), Some(_)) => {
-            Err(at.refuse("a client has this name too; another name for the client"))
+            Err(input.refuse("a client has this name too; another name for the client"))
         }
         (None, None) => {
             let all = names.nodes.iter().chain(&names.clients);
             let allowed: Vec<&str> = all.map(String::as_str).collect();
-            Err(at.refuse(listed(&allowed)))
+            Err(input.refuse(allowed.join(", ")))
         }
     }
 }
 
 /// Reads the places at the ends of links: the name of a node, a client or a region (all that is in it),
 /// "leader", or a list of those.
-pub(crate) fn targets(at: &At<'_>, structure: &Structure, names: &Names) -> Read<Targets> {
+pub(crate) fn targets(
+    input: &Input<'_>,
+    structure: &Structure,
+    names: &Names,
+) -> ReadResult<Targets> {
     let mut targets = Targets::default();
-    match at.json() {
+    match input.json() {
         Some(Json::Array(_)) => {
-            for at in at.list(1..=limits::PLACES, "places")? {
-                add(&at, structure, names, &mut targets)?;
+            for input in input.list(1..=limits::PLACES, "places")? {
+                add_target(&input, structure, names, &mut targets)?;
             }
         }
-        _ => add(at, structure, names, &mut targets)?,
+        _ => add_target(input, structure, names, &mut targets)?,
     }
     Ok(targets)
 }
 
-fn add(at: &At<'_>, structure: &Structure, names: &Names, targets: &mut Targets) -> Read<()> {
-    let text = at.as_str();
-    let place = |names: &[String]| names.iter().position(|name| text == Some(name));
-    let region = place(&names.regions);
+/// Resolves one name, and adds what it stands for to `targets`.
+fn add_target(
+    input: &Input<'_>,
+    structure: &Structure,
+    names: &Names,
+    targets: &mut Targets,
+) -> ReadResult<()> {
+    let region = input.position_in(&names.regions);
     // With many leaders, a leader has the name of its region, and the name means the region.
     let node = match region {
         Some(_) => None,
-        None => place(&names.nodes),
+        None => input.position_in(&names.nodes),
     };
-    let client = place(&names.clients);
-    let leader = structure.kind == ProtocolKind::SingleLeader && text == Some("leader");
-    match (region, node, client, leader) {
-        (None, Some(_), Some(_), _) | (_, _, Some(_), true) => {
-            return Err(at.refuse("a client has this name too; another name for the client"));
-        }
-        (_, _, _, true) => targets.leader = true,
-        (Some(region), ..) => {
-            let region = RegionId(region as u8);
-            let all = all(names).filter(|place| structure.region_of(*place) == region);
-            all.for_each(|place| targets.places.insert(place));
-        }
-        (_, Some(node), ..) => targets.places.insert(Place::Node(NodeId(node as u8))),
-        (_, _, Some(client), _) => targets.places.insert(Place::Client(ClientId(client as u8))),
-        (None, None, None, false) => {
-            let leader = (structure.kind == ProtocolKind::SingleLeader).then_some("leader");
-            let mut allowed: Vec<&str> = leader.into_iter().collect();
-            for names in [&names.nodes, &names.clients, &names.regions] {
-                for name in names {
-                    if !allowed.contains(&name.as_str()) {
-                        allowed.push(name);
-                    }
-                }
+    let client = input.position_in(&names.clients);
+    let has_one_leader = structure.kind == ProtocolKind::SingleLeader;
+    let is_leader = has_one_leader && input.as_str() == Some("leader");
+    if client.is_some() && (node.is_some() || is_leader) {
+        return Err(input.refuse("a client has this name too; another name for the client"));
+    }
+    if is_leader {
+        targets.leader = true;
+    } else if let Some(region) = region {
+        let region = RegionId(region as u8);
+        let members = named_places(names).filter(|place| structure.region_of(*place) == region);
+        members.for_each(|place| targets.places.insert(place));
+    } else if let Some(node) = node {
+        targets.places.insert(Place::Node(NodeId(node as u8)));
+    } else if let Some(client) = client {
+        targets.places.insert(Place::Client(ClientId(client as u8)));
+    } else {
+        let mut allowed: Vec<&str> = has_one_leader.then_some("leader").into_iter().collect();
+        let places = names.nodes.iter().chain(&names.clients);
+        for name in places.chain(&names.regions) {
+            if !allowed.contains(&name.as_str()) {
+                allowed.push(name);
             }
-            return Err(at.refuse(format_args!("{}, or a list of these", listed(&allowed))));
         }
+        return Err(input.refuse(format_args!("{}, or a list of these", allowed.join(", "))));
     }
     Ok(())
 }
 
-/// All places that have a name.
-fn all(names: &Names) -> impl Iterator<Item = Place> + use<> {
+fn named_places(names: &Names) -> impl Iterator<Item = Place> + use<> {
     let nodes = (0..names.nodes.len()).map(|node| Place::Node(NodeId(node as u8)));
     let clients = (0..names.clients.len()).map(|client| Place::Client(ClientId(client as u8)));
     nodes.chain(clients)

@@ -1,6 +1,6 @@
 //! The field `playground`, which marks a scenario as a scene of the web app's playground.
 
-use super::reader::At;
+use super::reader::Input;
 use crate::scenario::Scenario;
 
 /// What the people in the playground do, and what fails meanwhile.
@@ -10,9 +10,9 @@ pub enum PlaygroundScene {
     NothingFails,
     /// The replica that acknowledged her payment crashes for good.
     LeaderCrashes,
-    /// Another replica is down before she pays.
+    /// Another replica is down before Alice pays.
     FollowerDown,
-    /// She is cut off with her replica, and later the network heals.
+    /// Alice is cut off with her replica, and later the network heals.
     NetworkSplits,
     /// Alice and Bob pay at once.
     TwoPay,
@@ -25,7 +25,7 @@ pub enum PlaygroundScene {
 }
 
 impl PlaygroundScene {
-    /// Their names in files and URLs, in the order of the variants.
+    /// The names in files and URLs, in the order of the variants.
     pub const NAMED: [(&str, Self); 8] = [
         ("nothing-fails", Self::NothingFails),
         ("leader-crashes", Self::LeaderCrashes),
@@ -37,7 +37,7 @@ impl PlaygroundScene {
         ("live", Self::Live),
     ];
 
-    /// Its name in files and URLs.
+    /// Returns the name in files and URLs.
     pub fn id(self) -> &'static str {
         Self::NAMED[self as usize].0
     }
@@ -46,11 +46,12 @@ impl PlaygroundScene {
     pub fn of(scenario: &Scenario) -> Option<Self> {
         match scenario.document.get("playground") {
             None => Self::of_released(scenario),
-            name => At::new("", name).one_of(&Self::NAMED).ok(),
+            name => Input::new("", name).one_of(&Self::NAMED).ok(),
         }
     }
 
-    /// The scene of a document from 1.0 or 1.1. These have no field for it, and their people go on after the scene.
+    /// Recognises the scene of a document from release 1.0 or 1.1. Those have no field for it, and their clients go on after the
+    /// scene.
     pub fn of_released(scenario: &Scenario) -> Option<Self> {
         let is_playground =
             scenario.chapter == "Playground" && scenario.title.starts_with("Playground");

@@ -1,52 +1,54 @@
-//! Reads the lists of promises: `watch`, `expect`, and those of a goal.
+//! Reads the lists of promises (consistency guarantees): `watch`, `expect`, and a goal's `keep`.
 
 use serde_json::Value as Json;
 
-use super::reader::{At, Object, Read};
+use super::reader::{Input, Object};
 use crate::primitives::promise::Promise;
+use crate::scenario::error::ReadResult;
 use crate::scenario::{Expect, Scenario};
 
 impl Scenario {
-    /// Whether its runs judge a promise: a standard one, or one that `watch` names.
+    /// Whether runs of this scenario check a promise: a standard one, or one that `watch` names.
     pub fn watches(&self, promise: Promise) -> bool {
-        promise.is_standard() || named(&self.document["watch"]).any(|it| it == promise)
+        promise.is_standard()
+            || promises_in(&self.document["watch"]).any(|watched| watched == promise)
     }
 
-    /// The promises that it watches, in the order of the screen.
+    /// Returns the promises that are checked, in display order.
     pub fn promises(&self) -> impl Iterator<Item = Promise> + Clone {
         Promise::all().filter(|promise| self.watches(*promise))
     }
 }
 
-fn named(list: &Json) -> impl Iterator<Item = Promise> {
+fn promises_in(list: &Json) -> impl Iterator<Item = Promise> {
     let names = list.as_array().map_or(&[][..], Vec::as_slice).iter();
     names.filter_map(|name| Promise::named(name.as_str()?))
 }
 
-/// Checks `watch` too.
-pub(super) fn expect(root: &Object<'_>) -> Read<Expect> {
+/// Reads `expect`, and validates `watch`.
+pub(super) fn expect(root: &Object<'_>) -> ReadResult<Expect> {
     let mut watched = Vec::new();
     list(root, "watch", &Promise::ALL, &mut watched)?;
-    let Some(at) = root.optional("expect") else {
+    let Some(input) = root.optional("expect") else {
         return Ok(Expect::default());
     };
-    let object = at.object(&["broken", "kept"])?;
-    let mut named = Vec::new();
+    let object = input.object(&["broken", "kept"])?;
+    let mut seen = Vec::new();
     Ok(Expect {
-        broken: list(&object, "broken", &watched, &mut named)?,
-        kept: list(&object, "kept", &watched, &mut named)?,
+        broken: list(&object, "broken", &watched, &mut seen)?,
+        kept: list(&object, "kept", &watched, &mut seen)?,
     })
 }
 
-/// A list of promises that are standard or `watched`, and not yet `named`.
+/// Reads the list in the field `name`. Each promise must be standard or `watched`, and not yet in `seen`, to which it is added.
 pub(super) fn list(
     object: &Object<'_>,
     name: &str,
     watched: &[Promise],
-    named: &mut Vec<Promise>,
-) -> Read<Vec<Promise>> {
+    seen: &mut Vec<Promise>,
+) -> ReadResult<Vec<Promise>> {
     let mut promises = Vec::new();
-    let Some(at) = object.optional(name) else {
+    let Some(input) = object.optional(name) else {
         return Ok(promises);
     };
     let mut choices = Vec::new();
@@ -55,24 +57,25 @@ pub(super) fn list(
             choices.push((promise.name(), promise));
         }
     }
-    for at in at.list(0..=choices.len(), "promises")? {
-        let promise = one(&at, &choices, name)?;
-        if named.contains(&promise) {
-            return Err(at.refuse(match name {
+    for input in input.list(0..=choices.len(), "promises")? {
+        let promise = read_promise(&input, &choices, name)?;
+        if seen.contains(&promise) {
+            return Err(input.refuse(match name {
                 "watch" => "each promise only once",
                 _ => "each promise only once, as broken or as kept",
             }));
         }
-        named.push(promise);
+        seen.push(promise);
         promises.push(promise);
     }
     Ok(promises)
 }
 
-fn one(at: &At<'_>, choices: &[(&str, Promise)], list: &str) -> Read<Promise> {
-    let known = at.as_str().and_then(Promise::named);
-    at.one_of(choices).map_err(|error| match known {
-        Some(_) if list != "keep" => at.refuse("a standard promise, or one that /watch names"),
+fn read_promise(input: &Input<'_>, choices: &[(&str, Promise)], list: &str) -> ReadResult<Promise> {
+    // A promise that exists but is not watched gets a hint, except in a goal, which allows only standard ones.
+    let known = input.as_str().and_then(Promise::named);
+    input.one_of(choices).map_err(|error| match known {
+        Some(_) if list != "keep" => input.refuse("a standard promise, or one that /watch names"),
         _ => error,
     })
 }

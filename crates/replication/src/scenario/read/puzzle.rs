@@ -1,7 +1,8 @@
 //! Reads `puzzle`. [`Scenario`] has no field for it, so it stays in the document.
 
-use super::reader::{At, Object, Read};
+use super::reader::{Input, Object};
 use crate::primitives::promise::Promise;
+use crate::scenario::error::ReadResult;
 use crate::scenario::fields::objects;
 use crate::scenario::{Scenario, limits};
 
@@ -18,68 +19,76 @@ pub struct Puzzle {
     pub cuts: u8,
     /// How many elections there can be.
     pub elections: u8,
-    /// What is said once it is solved.
+    /// The explanation shown once the puzzle is solved.
     pub why: String,
-    /// What a player chooses from who says that it can't be done: three reasons, or none.
+    /// The choices offered to a player who says that it can't be done: three reasons, or none.
     pub reasons: Vec<PuzzleReason>,
 }
 
-/// A reason why a puzzle can't be done. It may be a wrong one.
+/// A possible reason why a puzzle can't be done, right or wrong.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 #[doc(hidden)]
 pub struct PuzzleReason {
     /// The reason.
     pub say: String,
-    /// Why it is wrong. `None` for the right one.
+    /// Why this reason is wrong. `None` for the right one.
     pub but: Option<String>,
 }
 
 impl Scenario {
-    /// Whether it is a puzzle.
+    /// Whether the scenario is a puzzle.
     #[doc(hidden)]
     pub fn is_puzzle(&self) -> bool {
         self.document["puzzle"].is_object()
     }
 
-    /// Its puzzle, if it is one.
+    /// Returns the puzzle, if the scenario is one.
     #[doc(hidden)]
     pub fn puzzle(&self) -> Option<Puzzle> {
-        read(&At::root(&self.document).object(objects::ROOT).ok()?).ok()?
+        read(&Input::root(&self.document).object(objects::ROOT).ok()?).ok()?
     }
 }
 
-pub(super) fn read(root: &Object<'_>) -> Read<Option<Puzzle>> {
-    let Some(at) = root.unless_null("puzzle") else {
+pub(super) fn read(root: &Object<'_>) -> ReadResult<Option<Puzzle>> {
+    let Some(input) = root.unless_null("puzzle") else {
         return Ok(None);
     };
-    let object = at.object(objects::PUZZLE)?;
+    let object = input.object(objects::PUZZLE)?;
     if root.unless_null("goal").is_some() {
-        return Err(at.refuse("either a puzzle or a goal"));
+        return Err(input.refuse("either a puzzle or a goal"));
     }
-    let promises: Vec<_> = Promise::all().map(|it| (it.name(), it)).collect();
-    let faults = |name| object.or(name, 0, |at| Ok(at.whole(limits::PUZZLE_FAULTS)? as u8));
-    let why = object.or("why", "", |at| at.text(limits::TITLE_CHARS));
+    let promises: Vec<_> = Promise::all()
+        .map(|promise| (promise.name(), promise))
+        .collect();
+    let faults = |name| {
+        object.read_or(
+            name,
+            0,
+            |input| Ok(input.uint(limits::PUZZLE_FAULTS)? as u8),
+        )
+    };
+    let why = object.read_or("why", "", |input| input.text(limits::TITLE_CHARS));
     Ok(Some(Puzzle {
-        promise: object.at("break").one_of(&promises)?,
+        promise: object.field("break").one_of(&promises)?,
         crashes: faults("crashes")?,
         cuts: faults("cuts")?,
         elections: faults("elections")?,
         why: why?.to_owned(),
-        reasons: (object.unless_null("reasons")).map_or(Ok(Vec::new()), |at| reasons(&at))?,
+        reasons: (object.unless_null("reasons")).map_or(Ok(Vec::new()), |input| reasons(&input))?,
     }))
 }
 
-fn reasons(list: &At<'_>) -> Read<Vec<PuzzleReason>> {
+fn reasons(list: &Input<'_>) -> ReadResult<Vec<PuzzleReason>> {
     let mut reasons: Vec<PuzzleReason> = Vec::new();
-    for at in list.list(limits::PUZZLE_REASONS, "reasons")? {
-        let object = at.object(objects::PUZZLE_REASON)?;
-        let text = |at: At<'_>| at.name(limits::TITLE_CHARS).map(str::to_owned);
-        let say = text(object.at("say"))?;
+    for input in list.list(limits::PUZZLE_REASONS, "reasons")? {
+        let object = input.object(objects::PUZZLE_REASON)?;
+        let text = |input: Input<'_>| input.nonempty_text(limits::TITLE_CHARS).map(str::to_owned);
+        let say = text(object.field("say"))?;
         let but = object.optional("but").map(text).transpose()?;
-        if but.is_none() && reasons.iter().any(|it| it.but.is_none()) {
+        if but.is_none() && reasons.iter().any(|reason| reason.but.is_none()) {
             let allowed = "a text that says why this reason is wrong, since only one can be right";
-            return Err(object.at("but").refuse(allowed));
+            return Err(object.field("but").refuse(allowed));
         }
         reasons.push(PuzzleReason { say, but });
     }

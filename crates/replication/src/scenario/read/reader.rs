@@ -1,8 +1,9 @@
-//! Reading JSON so that every refusal names the field, its value and what is allowed.
+//! Typed, validating access to a JSON document, with errors that name the field, its value and what is allowed. Also a strict JSON
+//! parser.
 //!
-//! This is written by hand and not with serde's derive. So an error knows its JSON pointer, and the page stays small.
+//! This is written by hand instead of with serde's derive, so that an error knows its JSON pointer and the web build stays small.
 
-use std::fmt::{self, Write as _};
+use std::fmt;
 use std::io;
 use std::ops::RangeInclusive;
 
@@ -10,79 +11,32 @@ use serde::de::{DeserializeSeed, Deserializer, Error as _, MapAccess, SeqAccess,
 use serde_json::{Map, Number, Value as Json};
 use text::lenient_json::{SyntaxError, too_deep};
 
-use super::visible::{hides, visible};
+use super::visible::make_visible;
+use crate::scenario::error::{ReadResult, ScenarioError};
 use crate::scenario::limits;
 use crate::scenario::pointer::escaped;
 
-/// Why a scenario was refused.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct ScenarioError {
-    /// The JSON pointer of the field. Empty if the error is about the file as a whole.
-    pub pointer: String,
-    /// The value, and what is allowed.
-    pub message: String,
-}
-
-impl ScenarioError {
-    pub(crate) fn new(pointer: impl Into<String>, message: impl Into<String>) -> Self {
-        Self {
-            pointer: pointer.into(),
-            message: message.into(),
-        }
-    }
-
-    /// The same error with one more allowed value.
-    pub(crate) fn or(mut self, more: &str) -> Self {
-        self.message += &format!(", or {more}");
-        self
-    }
-}
-
-impl fmt::Display for ScenarioError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let separator = if self.pointer.is_empty() { "" } else { ": " };
-        // The error stays on one line and shows hidden characters, whatever a file calls its fields.
-        for char in [&*self.pointer, separator, &*self.message]
-            .into_iter()
-            .flat_map(str::chars)
-        {
-            if char.is_control() || hides(char) {
-                write!(f, "{}", char.escape_default())?;
-            } else {
-                f.write_char(char)?;
-            }
-        }
-        Ok(())
-    }
-}
-
-impl std::error::Error for ScenarioError {}
-
-/// The result of reading something.
-pub(crate) type Read<T> = Result<T, ScenarioError>;
-
-/// A place in the document, and what is there.
+/// A possibly missing value of the document, with its JSON pointer. Its methods read it as a type, or return an error for that
+/// pointer.
 #[derive(Clone, Debug)]
-pub(crate) struct At<'a> {
-    /// The JSON pointer of this place.
+pub(crate) struct Input<'a> {
     pub pointer: String,
-    /// `None` if nothing is there.
+    /// `None` if the field is missing.
     value: Option<&'a Json>,
 }
 
-impl<'a> At<'a> {
+impl<'a> Input<'a> {
     /// The document as a whole.
     pub fn root(document: &'a Json) -> Self {
         Self::new("", Some(document))
     }
 
-    /// The place with this pointer.
     pub fn new(pointer: &str, value: Option<&'a Json>) -> Self {
         let pointer = pointer.to_owned();
         Self { pointer, value }
     }
 
-    /// A refusal: `allowed` says what could stand here instead.
+    /// Builds the error for a wrong or missing value. `allowed` describes the values that would be accepted.
     pub fn refuse(&self, allowed: impl fmt::Display) -> ScenarioError {
         let message = match self.value {
             Some(value) => format!("{} is not allowed: {allowed}", shortened(value)),
@@ -91,17 +45,17 @@ impl<'a> At<'a> {
         ScenarioError::new(self.pointer.clone(), message)
     }
 
-    /// An object with no other fields than these.
-    pub fn object(&self, allowed: &[&str]) -> Read<Object<'a>> {
-        // A long scenario has thousands of objects, so this is only written for an error.
-        let words = fmt::from_fn(|f| write!(f, "an object with {}", listed(allowed)));
-        let object = self.any_object(words)?;
-        object.only(allowed, |_| None)?;
+    /// Reads an object that has no fields other than `allowed`.
+    pub fn object(&self, allowed: &[&str]) -> ReadResult<Object<'a>> {
+        // Formatted lazily, because a long scenario has thousands of objects.
+        let description = fmt::from_fn(|f| write!(f, "an object with {}", allowed.join(", ")));
+        let object = self.any_object(description)?;
+        object.allow_only(allowed, |_| None)?;
         Ok(object)
     }
 
-    /// An object with any fields.
-    pub fn any_object(&self, allowed: impl fmt::Display) -> Read<Object<'a>> {
+    /// Reads an object with any fields. `allowed` describes it in an error.
+    pub fn any_object(&self, allowed: impl fmt::Display) -> ReadResult<Object<'a>> {
         match self.value {
             Some(Json::Object(fields)) => Ok(Object {
                 pointer: self.pointer.clone(),
@@ -111,8 +65,8 @@ impl<'a> At<'a> {
         }
     }
 
-    /// A list with an allowed number of entries.
-    pub fn list(&self, count: RangeInclusive<usize>, of: &str) -> Read<Vec<At<'a>>> {
+    /// Reads a list whose length is in `count`. `of` names its entries in an error.
+    pub fn list(&self, count: RangeInclusive<usize>, of: &str) -> ReadResult<Vec<Input<'a>>> {
         let (least, most) = (*count.start(), *count.end());
         let how_many = if least == most {
             least.to_string()
@@ -121,11 +75,11 @@ impl<'a> At<'a> {
         };
         match self.value {
             Some(Json::Array(items)) if count.contains(&items.len()) => {
-                let at = |(i, value)| At {
+                let input = |(i, value)| Input {
                     pointer: format!("{}/{i}", self.pointer),
                     value: Some(value),
                 };
-                Ok(items.iter().enumerate().map(at).collect())
+                Ok(items.iter().enumerate().map(input).collect())
             }
             Some(Json::Array(items)) => {
                 let message = format!("{} entries are not allowed: {how_many} {of}", items.len());
@@ -135,60 +89,62 @@ impl<'a> At<'a> {
         }
     }
 
-    /// A whole number.
-    pub fn whole(&self, range: RangeInclusive<u64>) -> Read<u64> {
-        self.whole_of(range, "")
+    /// Reads a non-negative integer.
+    pub fn uint(&self, range: RangeInclusive<u64>) -> ReadResult<u64> {
+        self.uint_with_hint(range, "")
     }
 
-    /// A whole number; `why` says where its range comes from, as " (the copies)".
-    pub fn whole_of(&self, range: RangeInclusive<u64>, why: &str) -> Read<u64> {
-        let read = self.value.and_then(whole);
-        match read.and_then(|whole| u64::try_from(whole).ok()) {
-            Some(whole) if range.contains(&whole) => Ok(whole),
-            _ if range.start() == range.end() => {
-                Err(self.refuse(format_args!("only {}{}{why}", range.start(), self.bare())))
-            }
+    /// Like [`Input::uint`]. An error ends with `why`, which explains the range, as " (the copies)".
+    pub fn uint_with_hint(&self, range: RangeInclusive<u64>, why: &str) -> ReadResult<u64> {
+        let integer = self.value.and_then(as_integer);
+        match integer.and_then(|integer| u64::try_from(integer).ok()) {
+            Some(integer) if range.contains(&integer) => Ok(integer),
+            _ if range.start() == range.end() => Err(self.refuse(format_args!(
+                "only {}{}{why}",
+                range.start(),
+                self.quotes_hint()
+            ))),
             _ => Err(self.refuse(format_args!(
                 "a whole number from {} to {}{}{why}",
                 range.start(),
                 range.end(),
-                self.bare()
+                self.quotes_hint()
             ))),
         }
     }
 
     /// An integer that may be negative.
-    pub fn integer(&self) -> Read<i64> {
+    pub fn integer(&self) -> ReadResult<i64> {
         self.integer_within(limits::INTEGER_MAX as i64)
     }
 
     /// An integer from `-max` to `max`.
-    pub fn integer_within(&self, max: i64) -> Read<i64> {
-        match self.value.and_then(whole) {
-            Some(whole) if (-max..=max).contains(&whole) => Ok(whole),
+    pub fn integer_within(&self, max: i64) -> ReadResult<i64> {
+        match self.value.and_then(as_integer) {
+            Some(integer) if (-max..=max).contains(&integer) => Ok(integer),
             _ => Err(self.refuse(format_args!(
                 "a whole number from -{max} to {max}{}",
-                self.bare()
+                self.quotes_hint()
             ))),
         }
     }
 
     /// A number, with a fraction or without.
-    pub fn number(&self, range: RangeInclusive<f64>) -> Read<f64> {
+    pub fn number(&self, range: RangeInclusive<f64>) -> ReadResult<f64> {
         match self.value.and_then(Json::as_f64) {
             // Adding zero makes the negative zero an ordinary one.
             Some(number) if range.contains(&number) => Ok(number + 0.0),
             _ => Err(self.refuse(format_args!(
                 "a number from {} to {}{}",
-                bound(*range.start()),
-                bound(*range.end()),
-                self.bare()
+                format_bound(*range.start()),
+                format_bound(*range.end()),
+                self.quotes_hint()
             ))),
         }
     }
 
-    /// What an error adds if a number is expected and a text is there.
-    fn bare(&self) -> &'static str {
+    /// Returns what an error adds if a number is expected but the value is a string.
+    fn quotes_hint(&self) -> &'static str {
         match self.value {
             Some(Json::String(_)) => ", without quotes",
             _ => "",
@@ -196,55 +152,66 @@ impl<'a> At<'a> {
     }
 
     /// A duration given in whole milliseconds, in microseconds.
-    pub fn ms_as_us(&self, range: RangeInclusive<u64>) -> Read<u64> {
-        Ok(self.whole(range)? * 1000)
+    pub fn ms_as_us(&self, range: RangeInclusive<u64>) -> ReadResult<u64> {
+        Ok(self.uint(range)? * 1000)
     }
 
     /// A duration given in milliseconds with a fraction or without, in microseconds.
-    pub fn fractional_ms_as_us(&self, range: RangeInclusive<f64>) -> Read<u64> {
+    pub fn fractional_ms_as_us(&self, range: RangeInclusive<f64>) -> ReadResult<u64> {
         Ok((self.number(range)? * 1000.0 + 0.5) as u64)
     }
 
     /// `true` or `false`.
-    pub fn boolean(&self) -> Read<bool> {
+    pub fn boolean(&self) -> ReadResult<bool> {
         self.value
             .and_then(Json::as_bool)
             .ok_or_else(|| self.refuse("true or false"))
     }
 
     /// A text of at most `chars_max` characters.
-    pub fn text(&self, chars_max: usize) -> Read<&'a str> {
+    pub fn text(&self, chars_max: usize) -> ReadResult<&'a str> {
         match self.as_str() {
             Some(text) if text.chars().count() <= chars_max => Ok(text),
             _ => Err(self.refuse(format_args!("a text of at most {chars_max} characters"))),
         }
     }
 
-    /// A text that is not empty.
-    pub fn name(&self, chars_max: usize) -> Read<&'a str> {
+    /// A text of 1 to `chars_max` characters.
+    pub fn nonempty_text(&self, chars_max: usize) -> ReadResult<&'a str> {
         match self.as_str() {
             Some(text) if (1..=chars_max).contains(&text.chars().count()) => Ok(text),
             _ => Err(self.refuse(format_args!("a text of 1 to {chars_max} characters"))),
         }
     }
 
-    /// One of a few texts, each of which means something.
-    pub fn one_of<T: Clone>(&self, choices: &[(&str, T)]) -> Read<T> {
+    /// The name of a client, a key, a region or the like.
+    pub fn name(&self) -> ReadResult<&'a str> {
+        self.nonempty_text(limits::NAME_CHARS)
+    }
+
+    /// Reads one of the names in `choices`, and returns the value paired with it.
+    pub fn one_of<T: Clone>(&self, choices: &[(&str, T)]) -> ReadResult<T> {
         let chosen = self
             .as_str()
             .and_then(|text| choices.iter().find(|(name, _)| *name == text));
         chosen.map(|(_, value)| value.clone()).ok_or_else(|| {
             let names: Vec<&str> = choices.iter().map(|(name, _)| *name).collect();
-            self.refuse(listed(&names))
+            self.refuse(names.join(", "))
         })
     }
 
-    /// The value here, if it is a text.
+    /// Returns the index of the value among `names`.
+    pub fn position_in(&self, names: &[String]) -> Option<usize> {
+        let text = self.as_str()?;
+        names.iter().position(|name| name == text)
+    }
+
+    /// The value, if it is a string.
     pub fn as_str(&self) -> Option<&'a str> {
         self.value.and_then(Json::as_str)
     }
 
-    /// The value here, if there is one.
+    /// The raw value, unless it is missing.
     pub fn json(&self) -> Option<&'a Json> {
         self.value
     }
@@ -253,7 +220,6 @@ impl<'a> At<'a> {
 /// An object in the document.
 #[derive(Clone, Debug)]
 pub(crate) struct Object<'a> {
-    /// The JSON pointer of this place.
     pub pointer: String,
     fields: &'a Map<String, Json>,
 }
@@ -268,71 +234,88 @@ impl<'a> Object<'a> {
     }
 
     /// Refuses fields other than these. `hint` may say where an unknown field belongs.
-    pub fn only(&self, allowed: &[&str], hint: impl Fn(&str) -> Option<String>) -> Read<()> {
+    pub fn allow_only(
+        &self,
+        allowed: &[&str],
+        hint: impl Fn(&str) -> Option<String>,
+    ) -> ReadResult<()> {
         let unknown = |name: &&String| !allowed.contains(&name.as_str());
         let Some(name) = self.fields.keys().find(unknown) else {
             return Ok(());
         };
         let hint = hint(name).map_or(String::new(), |hint| format!(" {hint}"));
-        let message = format!("unknown field{hint}; allowed: {}", listed(allowed));
+        let message = format!("unknown field{hint}; allowed: {}", allowed.join(", "));
         Err(ScenarioError::new(self.pointer_to(name), message))
     }
 
-    /// The place of a field, whether it is there or not.
-    pub fn at(&self, name: &str) -> At<'a> {
-        At {
+    /// Returns a field, even if it is missing.
+    pub fn field(&self, name: &str) -> Input<'a> {
+        Input {
             pointer: self.pointer_to(name),
             value: self.fields.get(name),
         }
     }
 
-    /// The place of a field that is there.
-    pub fn optional(&self, name: &str) -> Option<At<'a>> {
-        self.fields.contains_key(name).then(|| self.at(name))
+    /// Returns a field if it is present.
+    pub fn optional(&self, name: &str) -> Option<Input<'a>> {
+        self.fields.contains_key(name).then(|| self.field(name))
     }
 
-    /// The place of a field that is there and not `null`. A knob can remove such a field again by setting it to
-    /// `null`.
-    pub fn unless_null(&self, name: &str) -> Option<At<'a>> {
+    /// Returns a field if it is present and not `null`. A UI control can remove such a field by setting it to `null`.
+    pub fn unless_null(&self, name: &str) -> Option<Input<'a>> {
         self.optional(name)
-            .filter(|at| at.json() != Some(&Json::Null))
+            .filter(|input| input.json() != Some(&Json::Null))
     }
 
     /// Reads a field, or returns the default if it is missing.
-    pub fn or<T>(&self, name: &str, default: T, read: impl FnOnce(At<'a>) -> Read<T>) -> Read<T> {
+    pub fn read_or<T>(
+        &self,
+        name: &str,
+        default: T,
+        read: impl FnOnce(Input<'a>) -> ReadResult<T>,
+    ) -> ReadResult<T> {
         self.optional(name).map_or(Ok(default), read)
     }
 
-    /// The one of these fields that is there.
-    pub fn exactly_one(&self, names: &[&'static str]) -> Read<(&'static str, At<'a>)> {
-        let mut there = names.iter().filter(|name| self.fields.contains_key(**name));
-        match (there.next(), there.next()) {
-            (Some(name), None) => Ok((*name, self.at(name))),
+    /// Reads a boolean field that defaults to `false`.
+    pub fn flag(&self, name: &str) -> ReadResult<bool> {
+        self.read_or(name, false, |input| input.boolean())
+    }
+
+    /// Reads a non-negative integer field, or returns the default if it is missing.
+    pub fn uint_or(&self, name: &str, default: u64, range: RangeInclusive<u64>) -> ReadResult<u64> {
+        self.read_or(name, default, |input| input.uint(range))
+    }
+
+    /// Returns the only one of these fields that is present, with its name.
+    pub fn exactly_one(&self, names: &[&'static str]) -> ReadResult<(&'static str, Input<'a>)> {
+        let mut present = names.iter().filter(|name| self.fields.contains_key(**name));
+        match (present.next(), present.next()) {
+            (Some(name), None) => Ok((*name, self.field(name))),
             (Some(one), Some(other)) => Err(ScenarioError::new(
                 self.pointer.clone(),
                 format!(
                     "{one} and {other} together are not allowed: exactly one of {}",
-                    listed(names)
+                    names.join(", ")
                 ),
             )),
             _ => Err(ScenarioError::new(
                 self.pointer.clone(),
-                format!("missing: exactly one of {}", listed(names)),
+                format!("missing: exactly one of {}", names.join(", ")),
             )),
         }
     }
 
-    /// The names of its fields, in alphabetical order, and where they are.
-    pub fn fields(&self) -> impl Iterator<Item = (&'a str, At<'a>)> {
-        let at = |(name, value): (&'a String, &'a Json)| {
+    /// Returns all fields with their names, in the order of the document.
+    pub fn fields(&self) -> impl Iterator<Item = (&'a str, Input<'a>)> {
+        let input = |(name, value): (&'a String, &'a Json)| {
             let pointer = self.pointer_to(name);
             let value = Some(value);
-            (name.as_str(), At { pointer, value })
+            (name.as_str(), Input { pointer, value })
         };
-        self.fields.iter().map(at)
+        self.fields.iter().map(input)
     }
 
-    /// How many fields it has.
     pub fn len(&self) -> usize {
         self.fields.len()
     }
@@ -347,27 +330,22 @@ impl<'a> Object<'a> {
     }
 }
 
-/// "a, b, c".
-pub(crate) fn listed(names: &[&str]) -> String {
-    names.join(", ")
-}
-
-/// Writes the end of a range, such as `0.001`, with at most six decimals. That is less code than for any float.
-fn bound(number: f64) -> String {
+/// Formats one end of a range, such as `0.001`, with at most six decimals. That is less code than for any float.
+fn format_bound(number: f64) -> String {
     let millionths = (number * 1e6).round() as u64;
-    let written = format!("{}.{:06}", millionths / 1_000_000, millionths % 1_000_000);
-    let written = written.trim_end_matches('0').trim_end_matches('.');
-    written.to_owned()
+    let text = format!("{}.{:06}", millionths / 1_000_000, millionths % 1_000_000);
+    let text = text.trim_end_matches('0').trim_end_matches('.');
+    text.to_owned()
 }
 
-/// A whole number: an integer, or a float without a fraction, as `2.0` or `1e3`.
-fn whole(value: &Json) -> Option<i64> {
+/// Accepts an integer, or a float without a fraction, as `2.0` or `1e3`.
+fn as_integer(value: &Json) -> Option<i64> {
     let number = value.as_number()?;
     let exact = |float: f64| {
         // Beyond this a float skips integers, so it can't be told which one was meant.
-        let small = float.abs() <= limits::INTEGER_MAX as f64;
-        let whole = float as i64;
-        (small && whole as f64 == float).then_some(whole)
+        let is_precise = float.abs() <= limits::INTEGER_MAX as f64;
+        let integer = float as i64;
+        (is_precise && integer as f64 == float).then_some(integer)
     };
     number.as_i64().or_else(|| exact(number.as_f64()?))
 }
@@ -375,29 +353,29 @@ fn whole(value: &Json) -> Option<i64> {
 /// How many characters of a value an error shows.
 const SHOWN_CHARS: usize = 60;
 
-/// A value as an error shows it.
+/// Formats a value for an error, truncated to [`SHOWN_CHARS`].
 pub(crate) fn shortened(value: &Json) -> String {
-    let mut start = Start(Vec::new());
+    let mut prefix = PrefixWriter(Vec::new());
     // The only error is that enough was written.
-    let _ = serde_json::to_writer(&mut start, value);
-    let text = String::from_utf8_lossy(&start.0);
+    let _ = serde_json::to_writer(&mut prefix, value);
+    let text = String::from_utf8_lossy(&prefix.0);
     if text.chars().count() <= SHOWN_CHARS {
         return text.into_owned();
     }
     text.chars().take(SHOWN_CHARS).chain(['…']).collect()
 }
 
-/// Takes the first bytes of something long.
-struct Start(Vec<u8>);
+/// A writer that keeps the first bytes, and fails once it is full.
+struct PrefixWriter(Vec<u8>);
 
-impl io::Write for Start {
+impl io::Write for PrefixWriter {
     fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
         // Four bytes for each character, and a few more, so that it shows if something was cut.
-        let room = (SHOWN_CHARS + 2) * 4 - self.0.len();
-        if room == 0 {
+        let remaining = (SHOWN_CHARS + 2) * 4 - self.0.len();
+        if remaining == 0 {
             return Err(io::ErrorKind::WriteZero.into());
         }
-        let taken = bytes.len().min(room);
+        let taken = bytes.len().min(remaining);
         self.0.extend_from_slice(&bytes[..taken]);
         Ok(taken)
     }
@@ -408,7 +386,7 @@ impl io::Write for Start {
 }
 
 /// The JSON document in a file's bytes.
-pub(crate) fn parse(bytes: &[u8]) -> Read<Json> {
+pub(crate) fn parse(bytes: &[u8]) -> ReadResult<Json> {
     let refuse = |message: String| Err(ScenarioError::new("", message));
     if bytes.len() > limits::FILE_BYTES {
         return refuse(format!(
@@ -433,8 +411,8 @@ pub(crate) fn parse(bytes: &[u8]) -> Read<Json> {
 
 pub(super) fn parse_text(text: &str) -> Result<Json, SyntaxError> {
     let mut deserializer = serde_json::Deserializer::from_str(text);
-    let strict = Strict {
-        levels: limits::DEPTH,
+    let strict = StrictJson {
+        depth_left: limits::DEPTH,
     };
     let document = strict
         .deserialize(&mut deserializer)
@@ -461,12 +439,14 @@ pub(super) fn parse_text(text: &str) -> Result<Json, SyntaxError> {
 }
 
 /// Refuses a document that is nested too deep, before anything walks through it.
-pub(crate) fn within_depth(document: Json) -> Read<Json> {
-    fn fits(value: &Json, levels: usize) -> bool {
+pub(crate) fn within_depth(document: Json) -> ReadResult<Json> {
+    fn fits(value: &Json, depth_left: usize) -> bool {
         match value {
-            Json::Array(items) => levels > 0 && items.iter().all(|item| fits(item, levels - 1)),
+            Json::Array(items) => {
+                depth_left > 0 && items.iter().all(|item| fits(item, depth_left - 1))
+            }
             Json::Object(fields) => {
-                levels > 0 && fields.values().all(|item| fits(item, levels - 1))
+                depth_left > 0 && fields.values().all(|item| fits(item, depth_left - 1))
             }
             _ => true,
         }
@@ -475,11 +455,11 @@ pub(crate) fn within_depth(document: Json) -> Read<Json> {
         return Ok(document);
     }
     // The document is taken apart level by level, since dropping it whole could overflow the stack.
-    let mut rest = vec![document];
-    while let Some(value) = rest.pop() {
+    let mut stack = vec![document];
+    while let Some(value) = stack.pop() {
         match value {
-            Json::Array(items) => rest.extend(items),
-            Json::Object(fields) => rest.extend(fields.into_iter().map(|(_, value)| value)),
+            Json::Array(items) => stack.extend(items),
+            Json::Object(fields) => stack.extend(fields.into_iter().map(|(_, value)| value)),
             _ => {}
         }
     }
@@ -488,19 +468,19 @@ pub(crate) fn within_depth(document: Json) -> Read<Json> {
 
 /// Builds a document, and refuses two things that serde_json accepts: a field that is there twice, of which it would
 /// keep the last, and more depth than any scenario needs.
-struct Strict {
-    levels: usize,
+struct StrictJson {
+    depth_left: usize,
 }
 
-impl Strict {
-    fn inside<E: serde::de::Error>(&self) -> Result<Strict, E> {
-        let levels = self.levels.checked_sub(1);
-        let levels = levels.ok_or_else(|| E::custom(too_deep()))?;
-        Ok(Strict { levels })
+impl StrictJson {
+    fn inside<E: serde::de::Error>(&self) -> Result<StrictJson, E> {
+        let depth_left = self.depth_left.checked_sub(1);
+        let depth_left = depth_left.ok_or_else(|| E::custom(too_deep()))?;
+        Ok(StrictJson { depth_left })
     }
 }
 
-impl<'de> DeserializeSeed<'de> for Strict {
+impl<'de> DeserializeSeed<'de> for StrictJson {
     type Value = Json;
 
     fn deserialize<D: Deserializer<'de>>(self, deserializer: D) -> Result<Json, D::Error> {
@@ -508,7 +488,7 @@ impl<'de> DeserializeSeed<'de> for Strict {
     }
 }
 
-impl<'de> Visitor<'de> for Strict {
+impl<'de> Visitor<'de> for StrictJson {
     type Value = Json;
 
     fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -539,7 +519,7 @@ impl<'de> Visitor<'de> for Strict {
     }
 
     fn visit_str<E>(self, value: &str) -> Result<Json, E> {
-        Ok(Json::String(visible(value.to_owned())))
+        Ok(Json::String(make_visible(value.to_owned())))
     }
 
     fn visit_seq<A: SeqAccess<'de>>(self, mut seq: A) -> Result<Json, A::Error> {
@@ -552,7 +532,7 @@ impl<'de> Visitor<'de> for Strict {
 
     fn visit_map<A: MapAccess<'de>>(self, mut map: A) -> Result<Json, A::Error> {
         let mut fields = Map::new();
-        while let Some(name) = map.next_key()?.map(visible) {
+        while let Some(name) = map.next_key()?.map(make_visible) {
             let value = map.next_value_seed(self.inside()?)?;
             if fields.contains_key(&name) {
                 let name = shortened(&Json::String(name));

@@ -2,21 +2,22 @@
 
 use serde_json::Value as Json;
 
-use super::reader::{At, Read, ScenarioError};
+use super::reader::Input;
+use crate::scenario::error::{ReadResult, ScenarioError};
 use crate::scenario::fields::{self, objects};
 use crate::scenario::limits;
 use crate::scenario::{LeaderReads, ProtocolKind, ReadPath, ReadPolicy, Settings};
 
 /// Reads the policy and its fields. Fields of other policies may be there too, so that a knob can change the policy
 /// and change it back.
-pub(crate) fn read(document: &Json, kind: ProtocolKind, settings: &mut Settings) -> Read<()> {
+pub(crate) fn read(document: &Json, kind: ProtocolKind, settings: &mut Settings) -> ReadResult<()> {
     let Some(policy) = policy(fields::READ_POLICY.get(document), document, kind)? else {
-        return Err(fields::READ_POLICY.refuse(document, &WITHOUT_ONE_LOG));
+        return Err(fields::READ_POLICY.refuse(document, &NEEDS_SINGLE_LEADER));
     };
     settings.reads = policy;
     settings.token = fields::TOKEN.get(document);
-    if let Some(at) = fields::PATHS.place(document) {
-        settings.paths = paths(&at)?;
+    if let Some(input) = fields::PATHS.input(document) {
+        settings.paths = paths(&input)?;
     }
     settings.leader_reads = fields::LEADER_READS.get(document);
     if settings.leader_reads == LeaderReads::Lease && settings.fencing.is_none() {
@@ -26,12 +27,16 @@ pub(crate) fn read(document: &Json, kind: ProtocolKind, settings: &mut Settings)
     Ok(())
 }
 
-/// Why [`policy`] gave `None`, and what is allowed.
-pub(super) const WITHOUT_ONE_LOG: &str =
+/// The error text for a policy for which [`policy`] returns `None`.
+pub(super) const NEEDS_SINGLE_LEADER: &str =
     "it needs one leader's log, which only single_leader has; leader, any, sticky, nearest";
 
 /// The policy of this name, with its times from `reads`. `None` if this kind of protocol can't have it.
-pub(super) fn policy(name: &str, document: &Json, kind: ProtocolKind) -> Read<Option<ReadPolicy>> {
+pub(super) fn policy(
+    name: &str,
+    document: &Json,
+    kind: ProtocolKind,
+) -> ReadResult<Option<ReadPolicy>> {
     Ok(Some(match name {
         "leader" => ReadPolicy::Leader,
         "any" => ReadPolicy::Any,
@@ -48,10 +53,10 @@ pub(super) fn policy(name: &str, document: &Json, kind: ProtocolKind) -> Read<Op
     }))
 }
 
-fn lag_budget(document: &Json) -> Read<ReadPolicy> {
+fn lag_budget(document: &Json) -> ReadResult<ReadPolicy> {
     let evict_us = fields::EVICT_MS.get(document);
-    let usual_us = evict_us.min(fields::RETURN_MS.usual);
-    let return_us = fields::RETURN_MS.given(document).unwrap_or(usual_us);
+    let default_us = evict_us.min(fields::RETURN_MS.default_value);
+    let return_us = fields::RETURN_MS.given(document).unwrap_or(default_us);
     if return_us > evict_us {
         let allowed = format_args!("at most evict_ms, which is {}", evict_us / 1000);
         return Err(fields::RETURN_MS.refuse(document, &allowed));
@@ -63,7 +68,7 @@ fn lag_budget(document: &Json) -> Read<ReadPolicy> {
     })
 }
 
-/// The read path of a scenario that names none. It tolerates half a second.
+/// Returns the read paths of a scenario that names none: one path that tolerates half a second.
 pub(crate) fn default_paths() -> Vec<ReadPath> {
     vec![ReadPath {
         name: "reads".to_owned(),
@@ -72,24 +77,26 @@ pub(crate) fn default_paths() -> Vec<ReadPath> {
     }]
 }
 
-fn paths(at: &At<'_>) -> Read<Vec<ReadPath>> {
+fn paths(input: &Input<'_>) -> ReadResult<Vec<ReadPath>> {
     let mut paths: Vec<ReadPath> = Vec::new();
-    for at in at.list(limits::PATHS, "read paths")? {
-        let path = at.object(objects::PATH)?;
-        let name = path.at("name").name(limits::NAME_CHARS)?;
+    for input in input.list(limits::PATHS, "read paths")? {
+        let path = input.object(objects::PATH)?;
+        let name = path.field("name").name()?;
         if paths.iter().any(|other| other.name == name) {
             let allowed = "another path has this name; a name of its own";
-            return Err(path.at("name").refuse(allowed));
+            return Err(path.field("name").refuse(allowed));
         }
         let max_ms = path.unless_null("max_ms");
         let max_entries = path.unless_null("max_entries");
         if max_ms.is_none() && max_entries.is_none() {
             let message = "missing: at least one of max_ms, max_entries";
-            return Err(ScenarioError::new(at.pointer, message));
+            return Err(ScenarioError::new(input.pointer, message));
         }
-        let max_us = max_ms.map(|at| at.ms_as_us(limits::TIME_MS)).transpose()?;
+        let max_us = max_ms
+            .map(|input| input.ms_as_us(limits::TIME_MS))
+            .transpose()?;
         let max_entries = max_entries
-            .map(|at| at.whole(limits::ENTRIES))
+            .map(|input| input.uint(limits::ENTRIES))
             .transpose()?;
         paths.push(ReadPath {
             name: name.to_owned(),

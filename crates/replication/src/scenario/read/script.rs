@@ -1,16 +1,18 @@
-//! Reads the script: timed interventions, and the settings after each `set`.
+//! Reads `script`: the timed interventions, such as faults. For each `set` entry, computes the settings that are in force
+//! afterwards.
 
 use serde_json::Value as Json;
 
-use super::clients::{self, ACTS, Mentioned, TERMS};
-use super::places::{target, targets};
-use super::reader::{At, Object, Read, ScenarioError, listed};
+use super::clients::{self, ACTS, SymbolTable, TERMS};
+use super::places::{self, target, targets};
+use super::reader::{Input, Object};
 use super::settings;
 use super::triggers::Trigger;
-use crate::primitives::ids::{ClientId, NodeId};
+use crate::primitives::ids::NodeId;
 use crate::primitives::names::MessageKind;
 use crate::primitives::ordered::sort_by_key;
 use crate::primitives::time::SimTime;
+use crate::scenario::error::{ReadResult, ScenarioError};
 use crate::scenario::fields::objects;
 use crate::scenario::limits;
 use crate::scenario::pointer;
@@ -24,8 +26,8 @@ const ACTIONS: [&str; 14] = [
     "restore", "promote", "set", "client",
 ];
 
-/// Fields that only entries of some kinds may have.
-const BESIDE: [(&str, &[&str]); 10] = [
+/// Optional fields, each with the actions that allow it.
+const ACTION_OPTIONS: [(&str, &[&str]); 10] = [
     ("lose_disk", &["crash"]),
     ("within_ms", &["crash"]),
     ("drops_messages", &["crash", "cut"]),
@@ -38,8 +40,8 @@ const BESIDE: [(&str, &[&str]); 10] = [
     ("finds_leader", &["client"]),
 ];
 
-/// Fields that are looked up by the time of their entry.
-const NEED_A_TIME: [&str; 6] = ["set", "say", "finds_leader", "via", "ask", "read_policy"];
+/// Fields that are looked up by the time of their entry, and so can't be combined with `once`.
+const NEED_FIXED_TIME: [&str; 6] = ["set", "say", "finds_leader", "via", "ask", "read_policy"];
 
 /// Reads the script, in order of time.
 pub(crate) fn read(
@@ -48,36 +50,33 @@ pub(crate) fn read(
     structure: &Structure,
     initial: &Settings,
     plans: &[ClientPlan],
-    mentioned: &mut Mentioned,
+    symbols: &mut SymbolTable,
     names: &Names,
-) -> Read<Vec<Scripted>> {
-    let Some(at) = root.optional("script") else {
+) -> ReadResult<Vec<Scripted>> {
+    let Some(input) = root.optional("script") else {
         return Ok(Vec::new());
     };
-    mentioned.close(plans);
+    symbols.close(plans);
     let mut entries = Vec::new();
     let mut sets = Vec::new();
-    for (number, at) in at
-        .list(0..=limits::SCRIPT, "interventions")?
-        .iter()
-        .enumerate()
-    {
-        let entry = at.object(objects::SCRIPT_ENTRY)?;
+    let script = input.list(0..=limits::SCRIPT, "interventions")?;
+    for (index, input) in script.iter().enumerate() {
+        let entry = input.object(objects::SCRIPT_ENTRY)?;
         let time = time(&entry)?;
         for flag in ["by_hand", "drops_messages", "tells_clients"] {
-            entry.or(flag, false, |at| at.boolean())?;
+            entry.flag(flag)?;
         }
         let has_action = ACTIONS
             .iter()
             .any(|action| entry.optional(action).is_some());
-        let (action, what) = match entry.optional("say") {
+        let (action, argument) = match entry.optional("say") {
             Some(say) if !has_action => ("say", say),
             _ => entry.exactly_one(&ACTIONS)?,
         };
-        refuse_strays(&entry, action)?;
+        check_options(&entry, action)?;
         if let Some(once) = entry.optional("once") {
             Trigger::read(&once, names, plans)?;
-            if let Some(field) = NEED_A_TIME
+            if let Some(field) = NEED_FIXED_TIME
                 .iter()
                 .find(|field| entry.optional(field).is_some())
             {
@@ -86,49 +85,49 @@ pub(crate) fn read(
         }
         let does = match action {
             "set" => {
-                // Its settings depend on everything that was set earlier in time: see below.
-                sets.push((time, number, what));
+                // Deferred, because the result depends on all `set` entries that are earlier in time.
+                sets.push((time, index, argument));
                 continue;
             }
             "say" => Intervention::NOTHING,
             "client" => Intervention::Do {
-                client: client(&what, names)?,
-                act: clients::act(&entry, mentioned)?,
+                client: places::client(&argument, names)?,
+                act: clients::act(&entry, symbols)?,
             },
-            _ => fault(action, &what, &entry, time, structure, names)?,
+            _ => fault(action, &argument, &entry, time, structure, names)?,
         };
         entries.push(Scripted {
             at: time,
-            entry: number as u16,
+            entry: index as u16,
             does,
         });
     }
-    sort_by_key(&mut sets, |(time, number, _)| (time.0, *number as u64));
-    let mut parts = settings::extract(document);
-    for (at, number, what) in sets {
+    sort_by_key(&mut sets, |(time, index, _)| (time.0, *index as u64));
+    let mut current = settings::extract_document(document);
+    for (time, index, argument) in sets {
         entries.push(Scripted {
-            at,
-            entry: number as u16,
-            does: set(&what, &mut parts, structure, initial, &mentioned.keys)?,
+            at: time,
+            entry: index as u16,
+            does: set(&argument, &mut current, structure, initial, &symbols.keys)?,
         });
     }
     sort_by_key(&mut entries, |entry| (entry.at.0, entry.entry.into()));
     Ok(entries)
 }
 
-fn time(entry: &Object<'_>) -> Read<SimTime> {
+fn time(entry: &Object<'_>) -> ReadResult<SimTime> {
     let us = match entry.exactly_one(&["at_ms", "at_us"])? {
-        ("at_ms", at) => at.ms_as_us(limits::TIME_MS)?,
-        (_, at) => at.whole(0..=limits::TIME_MS.end() * 1000)?,
+        ("at_ms", input) => input.ms_as_us(limits::TIME_MS)?,
+        (_, input) => input.uint(0..=limits::TIME_MS.end() * 1000)?,
     };
     Ok(SimTime(us))
 }
 
-/// Refuses fields that belong to entries of another kind.
-fn refuse_strays(entry: &Object<'_>, action: &str) -> Read<()> {
+/// Refuses fields that belong to another action.
+fn check_options(entry: &Object<'_>, action: &str) -> ReadResult<()> {
     let client: &[&str] = &["client"];
-    let of_clients = ACTS.iter().chain(&TERMS).map(|name| (*name, client));
-    for (stray, actions) in BESIDE.into_iter().chain(of_clients) {
+    let client_options = ACTS.iter().chain(&TERMS).map(|name| (*name, client));
+    for (stray, actions) in ACTION_OPTIONS.into_iter().chain(client_options) {
         if !actions.contains(&action) && entry.optional(stray).is_some() {
             let needs = match actions {
                 ["client"] => "a client".to_owned(),
@@ -142,73 +141,74 @@ fn refuse_strays(entry: &Object<'_>, action: &str) -> Read<()> {
     Ok(())
 }
 
-/// Reads what is done to replicas and links.
+/// Reads an action on replicas, links or messages. `argument` is the value of the action's field.
 fn fault(
     action: &str,
-    what: &At<'_>,
+    argument: &Input<'_>,
     entry: &Object<'_>,
     time: SimTime,
     structure: &Structure,
     names: &Names,
-) -> Read<Intervention> {
-    let node = || target(what, structure, names, false);
-    let replica = || target(what, structure, names, true);
-    let places = |at: &At<'_>| targets(at, structure, names);
-    let others = || entry.optional("from").map(|at| places(&at)).transpose();
-    let is_all = what.as_str() == Some("all");
+) -> ReadResult<Intervention> {
+    let node = || target(argument, structure, names, false);
+    let replica = || target(argument, structure, names, true);
+    let endpoints = |input: &Input<'_>| targets(input, structure, names);
+    let from = entry.optional("from");
+    let other_end = || from.as_ref().map(endpoints).transpose();
+    let is_all = argument.as_str() == Some("all");
     Ok(match action {
         "crash" => Intervention::Crash {
             node: node()?,
-            lose_disk: entry.or("lose_disk", false, |at| at.boolean())?,
-            within_us: entry.or("within_ms", 0, |at| at.ms_as_us(limits::TIME_MS))?,
+            lose_disk: entry.flag("lose_disk")?,
+            within_us: entry.read_or("within_ms", 0, |input| input.ms_as_us(limits::TIME_MS))?,
         },
         "restart" => Intervention::Restart(node()?),
         "pause" => Intervention::Pause(node()?),
         "resume" => Intervention::Resume(node()?),
         "skew" => Intervention::Skew {
             node: replica()?,
-            by_us: entry.at("by_ms").integer_within(limits::SKEW_MS)? * 1000,
+            by_us: entry.field("by_ms").integer_within(limits::SKEW_MS)? * 1000,
         },
         "cut" => Intervention::Cut {
-            from: places(what)?,
-            to: others()?,
-            one_way: entry.or("one_way", false, |at| at.boolean())?,
+            from: endpoints(argument)?,
+            to: other_end()?,
+            one_way: entry.flag("one_way")?,
         },
-        "heal" if is_all => match entry.optional("from") {
-            Some(at) => return Err(at.refuse("not beside all, which heals every link")),
+        "heal" if is_all => match &from {
+            Some(input) => return Err(input.refuse("not beside all, which heals every link")),
             None => Intervention::Heal {
                 from: None,
                 to: None,
             },
         },
         "heal" => Intervention::Heal {
-            from: Some(places(what).map_err(|error| error.or("all"))?),
-            to: others()?,
+            from: Some(endpoints(argument).map_err(|error| error.also_allowing("all"))?),
+            to: other_end()?,
         },
         "slow" => Intervention::Slow {
-            from: places(what)?,
-            to: others()?,
-            by_us: entry.at("by_ms").fractional_ms_as_us(limits::LAG_MS)?,
+            from: endpoints(argument)?,
+            to: other_end()?,
+            by_us: entry.field("by_ms").fractional_ms_as_us(limits::LAG_MS)?,
         },
-        "drop" => Intervention::Drop(on_the_wire(what, structure, names)?),
+        "drop" => Intervention::Drop(message_selector(argument, structure, names)?),
         "delay" => Intervention::Delay {
-            which: on_the_wire(what, structure, names)?,
-            by_us: entry.at("by_ms").fractional_ms_as_us(limits::LAG_MS)?,
+            which: message_selector(argument, structure, names)?,
+            by_us: entry.field("by_ms").fractional_ms_as_us(limits::LAG_MS)?,
         },
         "promote" => Intervention::Promote {
-            node: leader_to_be(what, structure, names)?,
-            forced: entry.or("forced", false, |at| at.boolean())?,
+            node: new_leader(argument, structure, names)?,
+            forced: entry.flag("forced")?,
         },
         _ => Intervention::Restore {
             node: if is_all {
                 None
             } else {
-                Some(replica().map_err(|error| error.or("all"))?)
+                Some(replica().map_err(|error| error.also_allowing("all"))?)
             },
-            as_of: entry.or("as_of_ms", None, |at| {
-                let as_of = SimTime(at.ms_as_us(limits::TIME_MS)?);
+            as_of: entry.read_or("as_of_ms", None, |input| {
+                let as_of = SimTime(input.ms_as_us(limits::TIME_MS)?);
                 if as_of > time {
-                    return Err(at.refuse("no later than the restore itself"));
+                    return Err(input.refuse("no later than the restore itself"));
                 }
                 Ok(Some(as_of))
             })?,
@@ -217,54 +217,49 @@ fn fault(
 }
 
 /// Reads which replica is to lead.
-fn leader_to_be(at: &At<'_>, structure: &Structure, names: &Names) -> Read<NodeId> {
+fn new_leader(input: &Input<'_>, structure: &Structure, names: &Names) -> ReadResult<NodeId> {
     if structure.kind != ProtocolKind::SingleLeader {
-        return Err(at.refuse("a change of leader needs the kind single_leader"));
+        return Err(input.refuse("a change of leader needs the kind single_leader"));
     }
     let replicas = names.nodes.iter().map(String::as_str);
     let choices: Vec<(&str, NodeId)> = replicas.zip(structure.replicas()).collect();
-    at.one_of(&choices)
+    input.one_of(&choices)
 }
 
 /// Reads which message on the wire is meant.
-fn on_the_wire(at: &At<'_>, structure: &Structure, names: &Names) -> Read<OnTheWire> {
-    let which = at.object(objects::ON_THE_WIRE)?;
-    let most = *limits::IN_FLIGHT.end();
+fn message_selector(
+    input: &Input<'_>,
+    structure: &Structure,
+    names: &Names,
+) -> ReadResult<OnTheWire> {
+    let selector = input.object(objects::ON_THE_WIRE)?;
     Ok(OnTheWire {
-        from: targets(&which.at("from"), structure, names)?,
-        to: targets(&which.at("to"), structure, names)?,
-        message: which
+        from: targets(&selector.field("from"), structure, names)?,
+        to: targets(&selector.field("to"), structure, names)?,
+        message: selector
             .optional("message")
-            .map(|at| at.one_of(&MessageKind::NAMED))
+            .map(|input| input.one_of(&MessageKind::NAMED))
             .transpose()?,
-        number: which.or("number", 1, |at| at.whole(1..=most))? as u16,
+        number: selector.uint_or("number", 1, 1..=*limits::IN_FLIGHT.end())? as u16,
     })
 }
 
-pub(super) fn client(at: &At<'_>, names: &Names) -> Read<ClientId> {
-    let text = at.as_str();
-    let client = names.clients.iter().position(|name| text == Some(name));
-    client.map(|client| ClientId(client as u8)).ok_or_else(|| {
-        let allowed: Vec<&str> = names.clients.iter().map(String::as_str).collect();
-        at.refuse(listed(&allowed))
-    })
-}
-
-/// Applies the changes to `parts`, which already hold all earlier ones, and reads the resulting settings.
+/// Applies a `set` entry to `current`, the settings document after all earlier ones, and reads the resulting settings.
 fn set(
-    at: &At<'_>,
-    parts: &mut Json,
+    input: &Input<'_>,
+    current: &mut Json,
     structure: &Structure,
     initial: &Settings,
     keys: &[String],
-) -> Read<Intervention> {
-    let changes = at.any_object("an object of JSON pointers and what to put there")?;
+) -> ReadResult<Intervention> {
+    let changes = input.any_object("an object of JSON pointers and what to put there")?;
     if changes.len() == 0 {
-        return Err(at.refuse("at least one JSON pointer and what to put there"));
+        return Err(input.refuse("at least one JSON pointer and what to put there"));
     }
-    let mut places = Vec::new();
+    // For each change: the setting that it points to, and its own pointer in the script.
+    let mut locations = Vec::new();
     for (pointer, change) in changes.fields() {
-        if !settable(pointer, parts) {
+        if !is_settable(pointer, current) {
             let message = "can't change within a run; allowed: pointers into /protocol, /network, /reads, \
                            /writes and /backups, and /clients/N/random/writes_per_s and reads_per_s";
             return Err(ScenarioError::new(change.pointer, message));
@@ -273,29 +268,33 @@ fn set(
             .json()
             .expect("a field that was listed is there")
             .clone();
-        pointer::put(parts, pointer, value)
+        pointer::put(current, pointer, value)
             .map_err(|error| ScenarioError::new(change.pointer.clone(), error.message))?;
-        places.push((pointer, change.pointer));
+        locations.push((pointer, change.pointer));
     }
-    // If there is only one change, the error is at its place.
-    let place = |wrong: &str| match &places[..] {
-        [(_, place)] => place.clone(),
+    // Finds the change to blame for a wrong setting: the only one, or the one that contains the setting, or else the whole entry.
+    let locate = |wrong: &str| match &locations[..] {
+        [(_, location)] => location.clone(),
         several => {
-            let to_blame = several
+            let culprit = several
                 .iter()
-                .find(|(pointer, _)| wrong.starts_with(pointer));
-            to_blame.map_or(&at.pointer, |(_, place)| place).clone()
+                .find(|(setting, _)| wrong.starts_with(setting));
+            culprit.map_or(&input.pointer, |(_, found)| found).clone()
         }
     };
-    let blame = |error: ScenarioError| ScenarioError::new(place(&error.pointer), error.to_string());
-    let root = At::root(parts).any_object("the settings").map_err(blame)?;
-    let (mut changed, mut settings, regions) = settings::read(parts, &root).map_err(blame)?;
-    settings::by_key(parts, &root, keys, &regions, &mut changed, &mut settings).map_err(blame)?;
+    let blame =
+        |error: ScenarioError| ScenarioError::new(locate(&error.pointer), error.to_string());
+    let root = Input::root(current)
+        .any_object("the settings")
+        .map_err(blame)?;
+    let (mut changed, mut settings, regions) = settings::read(current, &root).map_err(blame)?;
+    settings::read_per_key(current, &root, keys, &regions, &mut changed, &mut settings)
+        .map_err(blame)?;
     changed.region_by_client = structure.region_by_client.clone();
     if changed != *structure {
         let message = "starts a new run, it can't change within one: what the protocol is, as its kind, nodes, \
                        copies, partitions, promotion, coordinator, versions, topology and conflicts";
-        return Err(ScenarioError::new(place("/protocol"), message));
+        return Err(ScenarioError::new(locate("/protocol"), message));
     }
     let (paths, before) = (settings.paths.iter(), initial.paths.iter());
     if !paths
@@ -303,22 +302,21 @@ fn set(
         .eq(before.map(|path| &path.name))
     {
         let message = "the names of read paths can't change within a run";
-        return Err(ScenarioError::new(place("/reads/paths"), message));
+        return Err(ScenarioError::new(locate("/reads/paths"), message));
     }
     Ok(Intervention::Set(Box::new(settings)))
 }
 
 /// Whether a pointer leads to something that a run can change. A client's rates only count if it has any.
-fn settable(pointer: &str, parts: &Json) -> bool {
-    let inside = |part: &&str| {
-        let rest = pointer.strip_prefix('/');
-        let rest = rest.and_then(|rest| rest.strip_prefix(part));
-        rest.is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
+fn is_settable(pointer: &str, current: &Json) -> bool {
+    let is_inside = |part: &&str| {
+        let path = pointer.strip_prefix('/');
+        path.is_some_and(|path| pointer::relative_to(path, part).is_some())
     };
     let random = ["/writes_per_s", "/reads_per_s"]
         .iter()
         .find_map(|rate| pointer.strip_suffix(rate))
         .filter(|random| random.starts_with("/clients/") && random.ends_with("/random"));
-    random.is_some_and(|random| parts.pointer(random).is_some())
-        || settings::SETTABLE.iter().any(inside)
+    random.is_some_and(|random| current.pointer(random).is_some())
+        || settings::SETTABLE.iter().any(is_inside)
 }

@@ -5,10 +5,12 @@
 
 use serde_json::{Map, Value as Json};
 
+use super::clients::known_key;
 use super::places::{self, Regions};
-use super::reader::{At, Object, Read, ScenarioError, listed};
-use super::{declared, kinds, network, reads};
+use super::reader::{Input, Object};
+use super::{declared, network, protocol, reads};
 use crate::primitives::ids::{KeyId, PartitionId, RegionId};
+use crate::scenario::error::{ReadResult, ScenarioError};
 use crate::scenario::fields::{self, objects};
 use crate::scenario::limits;
 use crate::scenario::{Backups, ProtocolKind, Rates, Settings, Structure, WritePolicy};
@@ -16,9 +18,9 @@ use crate::scenario::{Backups, ProtocolKind, Rates, Settings, Structure, WritePo
 /// The parts of a document that a script can set.
 pub(crate) const SETTABLE: [&str; 5] = ["protocol", "network", "reads", "writes", "backups"];
 
-/// The parts of a document that decide the settings, and nothing else. So they are small, however long the clients'
-/// lists and the script are.
-pub(crate) fn extract(document: &Json) -> Json {
+/// Returns the "settings document": a copy of only those parts of a document that decide the settings. It is small, however long
+/// the clients' steps and the script are.
+pub(crate) fn extract_document(document: &Json) -> Json {
     let mut parts = Map::new();
     for name in SETTABLE.into_iter().chain(["regions"]) {
         if let Some(part) = document.get(name) {
@@ -38,52 +40,59 @@ pub(crate) fn extract(document: &Json) -> Json {
     Json::Object(parts)
 }
 
-/// Reads the settings and the structure, except for what depends on the clients: see [`by_key`].
-pub(crate) fn read(document: &Json, root: &Object<'_>) -> Read<(Structure, Settings, Regions)> {
+/// Reads the settings and the structure, except for what depends on the clients: see [`read_per_key`].
+pub(crate) fn read(
+    document: &Json,
+    root: &Object<'_>,
+) -> ReadResult<(Structure, Settings, Regions)> {
     let regions = places::regions(root)?;
     declared::check_object(root.optional("network"))?;
     let network = network::read(document, &regions.names)?;
-    let (structure, mut settings) = kinds::read(document, root, &regions, network)?;
+    let (structure, mut settings) = protocol::read(document, root, &regions, network)?;
     declared::check_object(root.optional("reads"))?;
     reads::read(document, structure.kind, &mut settings)?;
-    if let Some(at) = root.unless_null("backups") {
-        declared::check_object(Some(at))?;
+    if let Some(input) = root.unless_null("backups") {
+        declared::check_object(Some(input))?;
         settings.backups = Some(backups(document, structure.kind)?);
     }
     settings.rates = rates(root)?;
     Ok((structure, settings, regions))
 }
 
-/// Reads what depends on the keys: which partition each belongs to, and which region.
-pub(crate) fn by_key(
+/// Reads what depends on the keys: the partition and the home region of each.
+pub(crate) fn read_per_key(
     document: &Json,
     root: &Object<'_>,
     keys: &[String],
     regions: &Regions,
     structure: &mut Structure,
     settings: &mut Settings,
-) -> Read<()> {
+) -> ReadResult<()> {
     structure.keys = keys.len() as u8;
-    structure.partition_by_key = together(document, keys, structure.partitions)?;
+    structure.partition_by_key = partition_by_key(document, keys, structure.partitions)?;
     settings.writes = writes(document, root, keys, structure.kind, &regions.names)?;
     Ok(())
 }
 
 /// The partition of each key: the key's number modulo the number of partitions. Keys that belong together are all in
 /// the partition of the first of them.
-fn together(document: &Json, keys: &[String], partitions: u8) -> Read<Vec<PartitionId>> {
+fn partition_by_key(
+    document: &Json,
+    keys: &[String],
+    partitions: u8,
+) -> ReadResult<Vec<PartitionId>> {
     let numbers = 0..keys.len() as u8;
     let mut by_key: Vec<PartitionId> = numbers.map(|key| PartitionId(key % partitions)).collect();
-    let Some(at) = fields::TOGETHER.place(document) else {
+    let Some(input) = fields::TOGETHER.input(document) else {
         return Ok(by_key);
     };
     let mut grouped: Vec<KeyId> = Vec::new();
-    for at in at.list(0..=limits::KEYS, "groups of keys")? {
+    for input in input.list(0..=limits::KEYS, "groups of keys")? {
         let mut first = None;
-        for at in at.list(2..=limits::KEYS, "keys")? {
-            let key = known_key(at.as_str(), keys).map_err(|known| at.refuse(known))?;
+        for input in input.list(2..=limits::KEYS, "keys")? {
+            let key = known_key(input.as_str(), keys).map_err(|known| input.refuse(known))?;
             if grouped.contains(&key) {
-                return Err(at.refuse("it is in a group already; each key once"));
+                return Err(input.refuse("it is in a group already; each key once"));
             }
             grouped.push(key);
             let number = usize::from(key.0);
@@ -93,39 +102,30 @@ fn together(document: &Json, keys: &[String], partitions: u8) -> Read<Vec<Partit
     Ok(by_key)
 }
 
-/// The number of a key that the clients use. An error names all of those.
-pub(crate) fn known_key(name: Option<&str>, keys: &[String]) -> Result<KeyId, String> {
-    let key = keys.iter().position(|key| name == Some(key));
-    key.map(|key| KeyId(key as u8)).ok_or_else(|| {
-        let known: Vec<&str> = keys.iter().map(String::as_str).collect();
-        format!("the clients' keys are allowed: {}", listed(&known))
-    })
-}
-
 fn writes(
     document: &Json,
     root: &Object<'_>,
     keys: &[String],
     kind: ProtocolKind,
     regions: &[String],
-) -> Read<WritePolicy> {
-    let Some(at) = root.optional("writes") else {
+) -> ReadResult<WritePolicy> {
+    let Some(input) = root.optional("writes") else {
         return Ok(WritePolicy::Local);
     };
     if kind != ProtocolKind::MultiLeader {
-        return Err(at.refuse("only with the kind multi_leader"));
+        return Err(input.refuse("only with the kind multi_leader"));
     }
-    declared::check_object(Some(at))?;
+    declared::check_object(Some(input))?;
     let mut homes: Vec<RegionId> = (0..keys.len())
         .map(|key| RegionId((key % regions.len().max(1)) as u8))
         .collect();
-    if let Some(at) = fields::HOMES.place(document) {
-        let object = at.any_object("an object of keys and their regions")?;
-        for (name, at) in object.fields() {
+    if let Some(input) = fields::HOMES.input(document) {
+        let object = input.any_object("an object of keys and their regions")?;
+        for (name, input) in object.fields() {
             let key = known_key(Some(name), keys).map_err(|known| {
-                ScenarioError::new(at.pointer.clone(), format!("unknown key; {known}"))
+                ScenarioError::new(input.pointer.clone(), format!("unknown key; {known}"))
             })?;
-            homes[usize::from(key.0)] = places::region(&at, regions)?;
+            homes[usize::from(key.0)] = places::region(&input, regions)?;
         }
     }
     Ok(if fields::WRITE_TO_HOME.get(document) {
@@ -135,7 +135,7 @@ fn writes(
     })
 }
 
-fn backups(document: &Json, kind: ProtocolKind) -> Read<Backups> {
+fn backups(document: &Json, kind: ProtocolKind) -> ReadResult<Backups> {
     let point_in_time = fields::BACKUP_POINT_IN_TIME.get(document);
     if point_in_time && kind != ProtocolKind::SingleLeader {
         let allowed = "it needs a log, which only single_leader has; false";
@@ -149,19 +149,19 @@ fn backups(document: &Json, kind: ProtocolKind) -> Read<Backups> {
     })
 }
 
-/// How often each client writes and reads; zeros for one with a list of its own.
-fn rates(root: &Object<'_>) -> Read<Vec<Rates>> {
-    let clients = root.at("clients").list(limits::CLIENTS, "clients")?;
-    let rates = |client: &At<'_>| {
+/// Reads how often each client writes and reads; zeros for a client with steps.
+fn rates(root: &Object<'_>) -> ReadResult<Vec<Rates>> {
+    let clients = root.field("clients").list(limits::CLIENTS, "clients")?;
+    let rates = |client: &Input<'_>| {
         let client = client.any_object("a client")?;
         let Some(random) = client.optional("random") else {
             return Ok(Rates::default());
         };
         let random = random.object(objects::RANDOM)?;
-        let rate = |at: At<'_>| at.number(limits::RATE_PER_S);
+        let rate = |input: Input<'_>| input.number(limits::RATE_PER_S);
         Ok(Rates {
-            writes_per_s: random.or("writes_per_s", 0.0, rate)?,
-            reads_per_s: random.or("reads_per_s", 0.0, rate)?,
+            writes_per_s: random.read_or("writes_per_s", 0.0, rate)?,
+            reads_per_s: random.read_or("reads_per_s", 0.0, rate)?,
         })
     };
     clients.iter().map(rates).collect()

@@ -1,7 +1,8 @@
-//! Reads what each key is in the story. This only decides how a screen draws the key.
+//! Reads `shown_as`: what each key stands for in the story, such as money or a cart. This only decides how the UI draws the key.
 
-use super::reader::{Object, Read, ScenarioError};
-use super::settings;
+use super::clients::known_key;
+use super::reader::Object;
+use crate::scenario::error::{ReadResult, ScenarioError};
 
 /// What a key is in the story.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -25,7 +26,7 @@ pub enum ShownAs {
     Document,
 }
 
-/// Each with its name in files.
+/// The variants by their names in files.
 pub(crate) const NAMED: [(&str, ShownAs); 8] = [
     ("text", ShownAs::Text),
     ("money", ShownAs::Money),
@@ -38,17 +39,17 @@ pub(crate) const NAMED: [(&str, ShownAs); 8] = [
 ];
 
 /// Reads what each key is shown as. The default is plain text.
-pub(crate) fn read(root: &Object<'_>, keys: &[String]) -> Read<Vec<ShownAs>> {
+pub(crate) fn read(root: &Object<'_>, keys: &[String]) -> ReadResult<Vec<ShownAs>> {
     let mut by_key = vec![ShownAs::Text; keys.len()];
-    let Some(at) = root.optional("shown_as") else {
+    let Some(input) = root.optional("shown_as") else {
         return Ok(by_key);
     };
-    let object = at.any_object("an object of keys and what they are shown as")?;
-    for (name, at) in object.fields() {
-        let key = settings::known_key(Some(name), keys).map_err(|known| {
-            ScenarioError::new(at.pointer.clone(), format!("unknown key; {known}"))
+    let object = input.any_object("an object of keys and what they are shown as")?;
+    for (name, input) in object.fields() {
+        let key = known_key(Some(name), keys).map_err(|known| {
+            ScenarioError::new(input.pointer.clone(), format!("unknown key; {known}"))
         })?;
-        by_key[usize::from(key.0)] = at.one_of(&NAMED)?;
+        by_key[usize::from(key.0)] = input.one_of(&NAMED)?;
     }
     Ok(by_key)
 }

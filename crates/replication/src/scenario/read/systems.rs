@@ -1,39 +1,40 @@
-//! `preset` in a file: the settings of a real system, and the file's own fields on top of them.
+//! Loads the presets (the settings of real systems), and expands a document's `preset` into them. The document's own fields take
+//! precedence.
 //!
-//! The settings are data, in `presets.json`. The texts about them are in another file, since the page only needs
-//! those later: see `presets`.
+//! The settings are data, in `presets.json`. Their descriptions are in another file, since the web app needs those only later: see
+//! `scenario::presets`.
 //!
-//! `NAME@2` is an edition: the settings that a release gave to that name. `preset_editions.json` has them as tables, with
-//! a row for each preset. Those rows never change, and they owe nothing to `presets.json`. Only the newest edition has no
-//! table, because it is `presets.json`.
+//! `NAME@2` is an edition: the settings that a release gave to that name. `preset_editions.json` has a table for each, with a row
+//! for each preset. Those rows never change, and don't depend on `presets.json`. The newest edition has no table, because it is
+//! `presets.json`.
 
 use std::sync::LazyLock;
 
 use serde_json::{Value as Json, json};
 
 use super::network::PEER_MS;
-use super::reader::{self, At, Read, ScenarioError};
+use super::reader::{self, Input};
+use crate::scenario::error::{ReadResult, ScenarioError};
 use crate::scenario::{fields, pointer};
 
 /// The edition that a bare name stands for. Links record it, so give it a table before you change `presets.json`.
 #[doc(hidden)]
 pub const NEWEST_EDITION: u32 = 10;
 
-/// Where a document says how many replicas there are, unless it has regions.
+/// The pointer to the number of replicas, which a document with regions does not need.
 pub(crate) const NODES: &str = "/protocol/nodes";
 
-/// Where a document says when a run ends.
-const TIME: &str = "/limits/time_ms";
+const TIME_LIMIT: &str = "/limits/time_ms";
 
 /// The settings of a real system.
 pub(crate) struct System {
-    /// What files and links call it. An older edition has its number.
+    /// The name in files and links: `NAME` for the newest edition, and `NAME@2` for an older one.
     pub id: String,
-    /// The same with the number of its edition, even if that is the newest.
+    /// The name with the edition, even if that is the newest.
     pub edition_id: String,
-    /// The kind of replication that it is for, as files name it.
+    /// The kind of replication, as `/protocol/kind` names it.
     pub kind: String,
-    /// JSON pointers, and the values that it puts there. The first one is its name.
+    /// The settings, as JSON pointers and values. The first one sets `/protocol/system` to `edition_id`.
     pub changes: Vec<(String, Json)>,
 }
 
@@ -46,37 +47,37 @@ impl System {
     ) -> Self {
         let edition_id = format!("{name}@{edition}");
         let is_newest = edition == u64::from(NEWEST_EDITION);
-        let own_name = (fields::SYSTEM.pointer.to_owned(), json!(edition_id));
+        let system_setting = (fields::SYSTEM.pointer.to_owned(), json!(edition_id));
         System {
             id: if is_newest { name } else { &edition_id }.to_owned(),
             edition_id,
             kind: kind.as_str().unwrap_or_default().to_owned(),
-            changes: [own_name].into_iter().chain(settings).collect(),
+            changes: [system_setting].into_iter().chain(settings).collect(),
         }
     }
 
-    /// The value that it puts at a pointer.
+    /// Returns the value that this system sets at a pointer.
     pub(crate) fn value(&self, pointer: &str) -> Option<&Json> {
-        let change = self.changes.iter().find(|(own, _)| own == pointer);
+        let change = self.changes.iter().find(|(key, _)| key == pointer);
         change.map(|(_, value)| value)
     }
 
-    /// The system that a document's settings come from, if it names one of its own kind.
+    /// Returns the system that a document's settings come from, if the document names one of its own kind.
     pub(crate) fn of(document: &Json) -> Option<&'static System> {
-        let system = named(&fields::SYSTEM.place(document)?).ok()?;
+        let system = named(&fields::SYSTEM.input(document)?).ok()?;
         (document["protocol"]["kind"] == *system.kind).then_some(system)
     }
 
-    /// Its newest edition.
+    /// Returns the newest edition of this system.
     pub(crate) fn newest(&self) -> &'static System {
         let newest = systems()
             .iter()
-            .find(|it| it.id == without_edition(&self.id));
+            .find(|system| system.id == without_edition(&self.id));
         newest.expect("a released preset stays: a test names each edition")
     }
 }
 
-/// All systems, in the order in which people are shown them.
+/// The newest edition of each system, in display order.
 pub(crate) fn systems() -> &'static [System] {
     static ALL: LazyLock<Vec<System>> = LazyLock::new(read_systems);
     &ALL
@@ -123,8 +124,9 @@ fn read_editions() -> Vec<System> {
 
 /// Every name that `preset` allows.
 pub(crate) fn names() -> Vec<String> {
-    let bare = systems().iter().map(|system| system.id.clone());
-    bare.chain(editions().map(|system| system.edition_id.clone()))
+    let base_name = systems().iter().map(|system| system.id.clone());
+    base_name
+        .chain(editions().map(|system| system.edition_id.clone()))
         .collect()
 }
 
@@ -134,13 +136,13 @@ pub fn without_edition(name: &str) -> &str {
     name.split('@').next().unwrap_or(name)
 }
 
-/// The document with the settings that its `preset` names. If the document has a field itself, that field stays.
-pub(crate) fn spelled_out(mut document: Json) -> Read<Json> {
-    let root = At::root(&document).any_object("").ok();
-    let Some(at) = root.and_then(|root| root.optional("preset")) else {
+/// Replaces a document's `preset` by the settings that it names. Fields that the document has itself stay.
+pub(crate) fn expand_preset(mut document: Json) -> ReadResult<Json> {
+    let root = Input::root(&document).any_object("").ok();
+    let Some(input) = root.and_then(|root| root.optional("preset")) else {
         return Ok(document);
     };
-    let system = named(&at)?;
+    let system = named(&input)?;
     let kind = document.pointer("/protocol/kind");
     if let Some(kind) = kind.filter(|kind| **kind != *system.kind) {
         let message = format!(
@@ -154,13 +156,14 @@ pub(crate) fn spelled_out(mut document: Json) -> Read<Json> {
     if let Some(fields) = document.as_object_mut() {
         fields.remove("preset");
     }
+    // The system has no failover tool, but the file expects one.
     if system.value(fields::FAILOVER_TOOL.pointer) == Some(&Json::Bool(false))
         && fields::FAILOVER_TOOL.written(&document).is_none()
         && describes_failover(&document)
     {
         let _ = pointer::put(&mut document, fields::FAILOVER_TOOL.pointer, true.into());
     }
-    // Not each system has leases, but a file may read by them.
+    // Not every system has leases, but a file may ask for lease reads.
     if fields::LEADER_READS.chosen(&document) == Some("lease")
         && document.pointer(fields::FENCING.pointer).is_none()
     {
@@ -179,7 +182,8 @@ pub(crate) fn spelled_out(mut document: Json) -> Read<Json> {
             let _ = pointer::put(&mut document, &pointer, value);
         }
     }
-    if document.pointer(TIME).is_none() && document.get("script").is_some() {
+    // Without a time limit of its own, the run lasts long enough for this system's failover.
+    if document.pointer(TIME_LIMIT).is_none() && document.get("script").is_some() {
         return Ok(super::read(document)?.with_time_for_failover().document);
     }
     Ok(document)
@@ -187,7 +191,7 @@ pub(crate) fn spelled_out(mut document: Json) -> Read<Json> {
 
 /// Whether a file configures a failover tool, or narrates what one does.
 fn describes_failover(document: &Json) -> bool {
-    let of_tool = [
+    let tool_fields = [
         fields::MANAGERS.field,
         fields::MANAGER_REGION.field,
         fields::CRASH_TIMEOUT_MS.field,
@@ -195,7 +199,7 @@ fn describes_failover(document: &Json) -> bool {
         fields::FENCING.field,
     ];
     let entries = |list: &str| document[list].as_array().into_iter().flatten();
-    of_tool
+    tool_fields
         .iter()
         .any(|field| field.written(document).is_some())
         || entries("narration").any(|line| line["on"] == "promoted")
@@ -203,9 +207,9 @@ fn describes_failover(document: &Json) -> bool {
 }
 
 /// Puts a value into a document. At `/preset`, the value is the name of a system, and all its settings are put there.
-pub(crate) fn put(document: &mut Json, pointer: &str, value: Json) -> Read<()> {
+pub(crate) fn put(document: &mut Json, pointer: &str, value: Json) -> ReadResult<()> {
     if pointer == "/reads/policy" {
-        super::pins::yield_to_policy(document, &value);
+        super::pins::drop_asks_for_policy(document, &value);
     }
     let has_near_replica = fields::NEAR_REPLICA.written(document) == Some(&Json::Bool(true));
     if pointer == fields::VERSIONS.pointer
@@ -222,8 +226,8 @@ pub(crate) fn put(document: &mut Json, pointer: &str, value: Json) -> Read<()> {
     }
 }
 
-fn put_system(document: &mut Json, value: Json) -> Read<()> {
-    let system = named(&At::new("/preset", Some(&value)))?;
+fn put_system(document: &mut Json, value: Json) -> ReadResult<()> {
+    let system = named(&Input::new("/preset", Some(&value)))?;
     if let Some(previous) = System::of(document) {
         // Within one kind, a system without a read policy leaves the choice as it is.
         let stays = |pointer: &str| {
@@ -242,54 +246,45 @@ fn put_system(document: &mut Json, value: Json) -> Read<()> {
     Ok(())
 }
 
-/// The system that is named here. If only the edition is wrong, the error lists only the editions of that system.
-pub(crate) fn named(at: &At<'_>) -> Read<&'static System> {
-    let name = at.as_str().unwrap_or_default();
+/// Looks up the system that a value names. If only the edition is wrong, the error lists only the editions of that system.
+pub(crate) fn named(input: &Input<'_>) -> ReadResult<&'static System> {
+    let name = input.as_str().unwrap_or_default();
     if let Some(system) = systems().iter().find(|system| system.edition_id == name) {
         return Ok(system);
     }
-    let bare = without_edition(name);
+    let base_name = without_edition(name);
     let mut choices = Vec::from_iter(systems().iter().map(|system| (&*system.id, system)));
-    if name != bare && choices.iter().any(|(id, _)| *id == bare) {
-        choices.retain(|(id, _)| *id == bare);
-        let own = editions().filter(|system| without_edition(&system.id) == bare);
-        choices.extend(own.map(|system| (&*system.edition_id, system)));
+    if name != base_name && choices.iter().any(|(id, _)| *id == base_name) {
+        choices.retain(|(id, _)| *id == base_name);
+        let system_editions = editions().filter(|system| without_edition(&system.id) == base_name);
+        choices.extend(system_editions.map(|system| (&*system.edition_id, system)));
     }
-    at.one_of(&choices)
+    input.one_of(&choices)
 }
 
-/// What a system puts into a document, its kind first. If the document has regions, these decide how many replicas
-/// there are. With many leaders, each leader needs a region. If the document has none, it gets three that are near
-/// one another, or one for each of its names. Without a leader, a write takes as long to another copy as the answer takes back, unless the document
-/// says how long.
+/// Returns the settings that a system puts into this document, its kind first.
 fn settings(system: &System, document: &Json) -> Vec<(String, Json)> {
-    let kind = ("/protocol/kind".to_owned(), system.kind.clone().into());
+    let mut settings = vec![("/protocol/kind".to_owned(), system.kind.clone().into())];
     let has_regions = document.get("regions").is_some();
-    let fits = |(pointer, _): &(String, Json)| !(has_regions && pointer == NODES);
-    let near = (!has_regions && system.kind == "multi_leader").then(|| {
-        let usual = json!(["node-1", "node-2", "node-3"]);
-        let names = fields::NAMES.written(document).unwrap_or(&usual).as_array();
-        let regions = names
-            .into_iter()
-            .flatten()
-            .map(|name| json!({ "name": name }));
-        [
-            ("/regions", regions.collect()),
-            ("/network/distance_ms", 1.into()),
-        ]
-    });
-    let is_even =
-        system.kind == "leaderless" && document.pointer("/network/replication_lag_ms").is_none();
-    let even = is_even.then(|| {
+    // Each of many leaders needs a region: one for each of the document's names, or else three. They are near one another.
+    if !has_regions && system.kind == "multi_leader" {
+        let default_names = json!(["node-1", "node-2", "node-3"]);
+        let names = fields::NAMES.written(document).unwrap_or(&default_names);
+        let names = names.as_array().into_iter().flatten();
+        let regions = names.map(|name| json!({ "name": name })).collect();
+        settings.push(("/regions".to_owned(), regions));
+        settings.push(("/network/distance_ms".to_owned(), 1.into()));
+    }
+    // Without a leader, a write takes as long to another replica as the answer takes back, unless the document says otherwise.
+    if system.kind == "leaderless" && document.pointer("/network/replication_lag_ms").is_none() {
         let peer_ms = document.pointer("/network/peer_ms").cloned();
         let peer_ms = peer_ms.unwrap_or_else(|| PEER_MS.into());
-        ("/network/replication_lag_ms".to_owned(), peer_ms)
-    });
-    let near = near.into_iter().flatten();
-    let near = near.map(|(pointer, value)| (pointer.to_owned(), value));
-    let changes = system.changes.iter().filter(|change| fits(change)).cloned();
-    let all = [kind].into_iter().chain(near).chain(even);
-    all.chain(changes).collect()
+        settings.push(("/network/replication_lag_ms".to_owned(), peer_ms));
+    }
+    // Regions decide how many replicas there are.
+    let applies = |(pointer, _): &&(String, Json)| !(has_regions && pointer == NODES);
+    settings.extend(system.changes.iter().filter(applies).cloned());
+    settings
 }
 
 #[cfg(test)]

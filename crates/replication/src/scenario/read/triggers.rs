@@ -1,10 +1,12 @@
-//! `once`: a script entry that waits for an operation, and so means the same under any settings and any seed.
+//! Reads `once`, which makes a script entry wait for a client's operation. Such an entry means the same under any settings and any
+//! seed.
 
 use serde_json::{Value as Json, json};
 
-use super::reader::{At, Read};
-use super::script;
+use super::places;
+use super::reader::Input;
 use crate::primitives::ids::OpId;
+use crate::scenario::error::ReadResult;
 use crate::scenario::fields::objects;
 use crate::scenario::{ClientPlan, Does, Names, Scenario, limits};
 
@@ -13,23 +15,27 @@ use crate::scenario::{ClientPlan, Does, Names, Scenario, limits};
 pub struct Trigger {
     /// The operation.
     pub op: OpId,
-    /// Whether it counts from the operation's start, and not from its end.
+    /// Whether the wait counts from the operation's start instead of its end.
     pub begun: bool,
     /// The time after that, in microseconds.
     pub wait_us: u64,
 }
 
 impl Trigger {
-    pub(super) fn read(at: &At<'_>, names: &Names, plans: &[ClientPlan]) -> Read<Trigger> {
-        let once = at.object(objects::ONCE)?;
-        let client = script::client(&once.at("client"), names)?;
-        let step = once.or("step", 0, |at| at.whole(0..=limits::STEPS as u64 - 1))? as u32;
-        let is_scripted = once.or("scripted", false, |at| at.boolean())?;
+    pub(super) fn read(
+        input: &Input<'_>,
+        names: &Names,
+        plans: &[ClientPlan],
+    ) -> ReadResult<Trigger> {
+        let once = input.object(objects::ONCE)?;
+        let client = places::client(&once.field("client"), names)?;
+        let step = once.uint_or("step", 0, 0..=limits::STEPS as u64 - 1)? as u32;
+        let is_scripted = once.flag("scripted")?;
         if let Does::Steps(steps) = &plans[usize::from(client.0)].does
             && !is_scripted
             && step as usize >= steps.len()
         {
-            return Err(once.at("step").refuse(format!(
+            return Err(once.field("step").refuse(format!(
                 "one of this client's {} steps, counted from 0",
                 steps.len()
             )));
@@ -43,10 +49,8 @@ impl Trigger {
                     step
                 },
             },
-            begun: once.or("begun", false, |at| at.boolean())?,
-            wait_us: once.or("wait_us", 0, |at| {
-                at.whole(0..=limits::TIME_MS.end() * 1000)
-            })?,
+            begun: once.flag("begun")?,
+            wait_us: once.uint_or("wait_us", 0, 0..=limits::TIME_MS.end() * 1000)?,
         })
     }
 
@@ -64,14 +68,14 @@ impl Trigger {
 }
 
 impl Scenario {
-    /// What the script entry at this index of the document waits for.
+    /// Returns what the script entry at this index of the document waits for.
     #[doc(hidden)]
     pub fn trigger(&self, entry: u16) -> Option<Trigger> {
         let once = self.document["script"][usize::from(entry)].get("once")?;
-        Trigger::read(&At::new("", Some(once)), &self.names, &self.clients).ok()
+        Trigger::read(&Input::new("", Some(once)), &self.names, &self.clients).ok()
     }
 
-    /// Whether that entry has this flag.
+    /// Whether the script entry at this index of the document has this flag set.
     #[doc(hidden)]
     pub fn entry_has(&self, entry: u16, flag: &str) -> bool {
         self.document["script"][usize::from(entry)][flag] == true

@@ -1,20 +1,22 @@
-//! Reads the options that turn a kind of replication into another protocol: `chain`, `causal_delivery` and
-//! `last_to_arrive`. They can't change within a run, and a chain has no use for many other fields.
+//! Validates the options that turn a kind of replication into another protocol: `chain`, `causal_delivery` and `last_to_arrive`.
+//!
+//! They can't change within a run, and chain replication does not support many other fields. Also validates the display flags.
 
 use serde_json::Value as Json;
 
-use super::reader::{At, Read, ScenarioError};
+use super::reader::Input;
 use crate::primitives::ids::Change;
+use crate::scenario::error::{ReadResult, ScenarioError};
 use crate::scenario::fields::{self, Field};
 use crate::scenario::{
     Act, ClientOperation, Conflicts, Intervention, LeaderReads, ProtocolKind, ReadPolicy, Scenario,
     Settings, Versions, pointer,
 };
 
-const NO_POLICY: &str = "a chain has no such policy; leader (the tail), any, sticky, nearest";
+const NO_SUCH_POLICY: &str = "a chain has no such policy; leader (the tail), any, sticky, nearest";
 
 impl Scenario {
-    /// Whether its replicas form a [chain](crate::protocol::chain).
+    /// Whether the replicas form a [chain](crate::protocol::chain).
     pub fn is_chain(&self) -> bool {
         fields::CHAIN.get(&self.document)
     }
@@ -33,11 +35,11 @@ impl Scenario {
 }
 
 /// Checks these fields in a scenario whose other fields are valid.
-pub(super) fn check(scenario: &Scenario) -> Read<()> {
+pub(super) fn check(scenario: &Scenario) -> ReadResult<()> {
     let document = &scenario.document;
     for pointer in ["/show_clocks", "/show_logs"] {
         if let Some(shows) = document.pointer(pointer) {
-            At::new(pointer, Some(shows)).boolean()?;
+            Input::new(pointer, Some(shows)).boolean()?;
         }
     }
     if fields::LAST_TO_ARRIVE.get(document) && scenario.structure.versions == Versions::Dotted {
@@ -45,37 +47,39 @@ pub(super) fn check(scenario: &Scenario) -> Read<()> {
         return Err(fields::LAST_TO_ARRIVE.refuse(document, &allowed));
     }
     if scenario.is_chain() {
-        settings_of_chain(document, &scenario.settings)?;
-        requests_of_chain(scenario)?;
+        check_chain_settings(document, &scenario.settings)?;
+        check_chain_clients(scenario)?;
     }
     check_script(scenario)
 }
 
-fn check_script(scenario: &Scenario) -> Read<()> {
+fn check_script(scenario: &Scenario) -> ReadResult<()> {
     let document = &scenario.document;
-    let mut parts = super::settings::extract(document);
+    let mut settings_document = super::settings::extract_document(document);
     for entry in &scenario.script {
-        let written = &document["script"][usize::from(entry.entry)];
-        let place = |name: &str| format!("/script/{}/{name}", entry.entry);
+        let json = &document["script"][usize::from(entry.entry)];
+        let pointer_to = |name: &str| format!("/script/{}/{name}", entry.entry);
         let checked = match &entry.does {
             Intervention::Set(settings) => {
-                for (pointer, value) in written["set"].as_object().into_iter().flatten() {
-                    pointer::put(&mut parts, pointer, value.clone())?;
+                for (pointer, value) in json["set"].as_object().into_iter().flatten() {
+                    pointer::put(&mut settings_document, pointer, value.clone())?;
                 }
-                let checked = stays(document, &parts).and_then(|()| {
+                let checked = check_fixed_options(document, &settings_document).and_then(|()| {
                     if scenario.is_chain() {
-                        settings_of_chain(&parts, settings)
+                        check_chain_settings(&settings_document, settings)
                     } else {
                         Ok(())
                     }
                 });
-                checked.map_err(|error| ScenarioError::new(place("set"), error.to_string()))
+                checked.map_err(|error| ScenarioError::new(pointer_to("set"), error.to_string()))
             }
             Intervention::Promote { .. } if scenario.is_chain() => {
-                let at = At::new(&place("promote"), written.get("promote"));
-                Err(at.refuse("a chain gets another head only if its head fails; crash"))
+                let input = Input::new(&pointer_to("promote"), json.get("promote"));
+                Err(input.refuse("a chain gets another head only if its head fails; crash"))
             }
-            Intervention::Do { act, .. } if scenario.is_chain() => request(*act, written, &place),
+            Intervention::Do { act, .. } if scenario.is_chain() => {
+                check_chain_request(*act, json, &pointer_to)
+            }
             _ => Ok(()),
         };
         checked?;
@@ -83,9 +87,10 @@ fn check_script(scenario: &Scenario) -> Read<()> {
     Ok(())
 }
 
-fn stays(document: &Json, parts: &Json) -> Read<()> {
+/// Refuses a `set` that has changed a fixed option from its value in `document`.
+fn check_fixed_options(document: &Json, settings_document: &Json) -> ReadResult<()> {
     let mut fixed = fields::options().filter(|field| field.is_fixed);
-    match fixed.find(|field| field.number(document) != field.number(parts)) {
+    match fixed.find(|field| field.number(document) != field.number(settings_document)) {
         Some(field) => Err(ScenarioError::new(
             field.pointer,
             "starts a new run, it can't change within one",
@@ -94,7 +99,7 @@ fn stays(document: &Json, parts: &Json) -> Read<()> {
     }
 }
 
-/// The settings of one leader that a chain does not have.
+/// Returns the single-leader settings that a chain does not have.
 #[doc(hidden)]
 pub fn not_for_a_chain() -> impl Iterator<Item = &'static Field> {
     let allowed = [fields::CHAIN.pointer, fields::MANAGER_REGION.pointer];
@@ -105,7 +110,7 @@ pub fn not_for_a_chain() -> impl Iterator<Item = &'static Field> {
     })
 }
 
-fn settings_of_chain(document: &Json, settings: &Settings) -> Read<()> {
+fn check_chain_settings(document: &Json, settings: &Settings) -> ReadResult<()> {
     if let Some(field) = not_for_a_chain().find(|field| field.written(document).is_some()) {
         let allowed = "a chain has no such setting; leave it out, or set chain to false";
         return Err(field.refuse(document, &allowed));
@@ -116,40 +121,44 @@ fn settings_of_chain(document: &Json, settings: &Settings) -> Read<()> {
     }
     match settings.reads {
         ReadPolicy::Leader | ReadPolicy::Any | ReadPolicy::Sticky | ReadPolicy::Nearest => Ok(()),
-        _ => Err(fields::READ_POLICY.refuse(document, &NO_POLICY)),
+        _ => Err(fields::READ_POLICY.refuse(document, &NO_SUCH_POLICY)),
     }
 }
 
-fn requests_of_chain(scenario: &Scenario) -> Read<()> {
+fn check_chain_clients(scenario: &Scenario) -> ReadResult<()> {
     for client in scenario.client_ids() {
-        let written = &scenario.document["clients"][usize::from(client.0)];
-        routing(written, &|name| format!("/clients/{}/{name}", client.0))?;
+        let json = &scenario.document["clients"][usize::from(client.0)];
+        check_chain_routing(json, &|name| format!("/clients/{}/{name}", client.0))?;
         for (number, step) in scenario.steps_of(client).iter().enumerate() {
-            let place = |name: &str| format!("/clients/{}/does/{number}/{name}", client.0);
-            request(step.act, &written["does"][number], &place)?;
+            let pointer_to = |name: &str| format!("/clients/{}/does/{number}/{name}", client.0);
+            check_chain_request(step.act, &json["does"][number], &pointer_to)?;
         }
     }
     Ok(())
 }
 
-fn request(act: Act, written: &Json, place: &dyn Fn(&str) -> String) -> Read<()> {
-    let at = |name: &str| At::new(&place(name), written.get(name));
+fn check_chain_request(
+    act: Act,
+    json: &Json,
+    pointer_to: &dyn Fn(&str) -> String,
+) -> ReadResult<()> {
+    let field = |name: &str| Input::new(&pointer_to(name), json.get(name));
     if act.idempotency_key.is_some() {
-        return Err(at("idempotency_key").refuse("a chain knows no such keys; leave it out"));
+        return Err(field("idempotency_key").refuse("a chain knows no such keys; leave it out"));
     }
     if let ClientOperation::Write(_, Change::Call(_)) = act.deed {
-        return Err(at("write").refuse("a chain evaluates no functions; a value"));
+        return Err(field("write").refuse("a chain evaluates no functions; a value"));
     }
-    routing(written, place)
+    check_chain_routing(json, pointer_to)
 }
 
-fn routing(written: &Json, place: &dyn Fn(&str) -> String) -> Read<()> {
-    let at = |name: &str| At::new(&place(name), written.get(name));
-    if written.get("pool").is_some() {
-        return Err(at("pool").refuse("the clients of a chain have no pool; leave it out"));
+fn check_chain_routing(json: &Json, pointer_to: &dyn Fn(&str) -> String) -> ReadResult<()> {
+    let field = |name: &str| Input::new(&pointer_to(name), json.get(name));
+    if json.get("pool").is_some() {
+        return Err(field("pool").refuse("the clients of a chain have no pool; leave it out"));
     }
-    match written["read_policy"].as_str() {
+    match json["read_policy"].as_str() {
         None | Some("leader" | "any" | "sticky" | "nearest") => Ok(()),
-        Some(_) => Err(at("read_policy").refuse(NO_POLICY)),
+        Some(_) => Err(field("read_policy").refuse(NO_SUCH_POLICY)),
     }
 }

@@ -1,11 +1,11 @@
-//! What clients do.
+//! The workload of each client: its steps or random operations, its hand-overs and its connection pool.
 
 use crate::primitives::ids::{Change, IdempotencyKey, KeyId, KeySet, OpId, Value};
 
 /// What one client does.
 #[derive(Clone, Debug, PartialEq)]
 pub struct ClientPlan {
-    /// Its name.
+    /// The client's name.
     pub name: String,
     /// A list of steps, or random operations.
     pub does: Does,
@@ -40,13 +40,13 @@ pub enum RandomChanges {
 /// One step of a client's list.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Step {
-    /// How long after the answer to the step before.
+    /// The pause between the end of the previous step and this one.
     pub wait_us: u64,
     /// The step is skipped unless this is true.
     pub when: When,
-    /// What it does.
+    /// The request to make.
     pub act: Act,
-    /// What the page calls it, such as "pay".
+    /// The display name, such as "pay".
     pub label: Option<String>,
 }
 
@@ -59,30 +59,30 @@ pub struct When {
     pub unanswered: bool,
 }
 
-/// What a client does in a step or an intervention.
+/// A client's request, in a step or an intervention: the operation and its per-request options.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Act {
     /// The operation.
     pub deed: ClientOperation,
     /// Leaderless: the W or R of this request, if it has its own.
     pub quorum: Option<u8>,
-    /// Lag budget: the read path, by its place in [`Settings::paths`](super::Settings::paths).
+    /// Lag budget: the read path, as an index into [`Settings::paths`](super::Settings::paths).
     pub path: u8,
     /// One leader: if the log has a write with this key, this one is the same write, sent again.
     pub idempotency_key: Option<IdempotencyKey>,
 }
 
-/// What a client does.
+/// A write or a read.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ClientOperation {
     /// Changes a key.
     Write(KeyId, Change),
-    /// Views keys.
+    /// Reads these keys in one view.
     Read(KeySet),
 }
 
-/// One client hands over to another, as with a job, a message or a redirect. It leaves when the step `from` has its
-/// "done" or its answer, and takes as long as the step `to` waits.
+/// A message from one client to another, such as a job or a redirect. It is sent when the step `from` succeeds, and takes the
+/// `wait_us` of the step `to`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Handover {

@@ -1,4 +1,4 @@
-//! Messages whose arrival the scenario decides.
+//! Messages whose arrival time or loss is fixed by the scenario's `deliveries`, instead of drawn at random.
 
 use crate::primitives::ids::Place;
 use crate::primitives::names::MessageKind;
@@ -7,13 +7,13 @@ use crate::primitives::time::SimTime;
 /// A message, and when it arrives.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Delivery {
-    /// Who sends it.
+    /// The sender.
     pub from: Place,
-    /// To whom.
+    /// The receiver.
     pub to: Place,
-    /// Its kind.
+    /// The kind of message.
     pub message: MessageKind,
-    /// Its number among all messages of this kind that this sender has sent to this receiver, from 1.
+    /// Which of the messages of this kind from this sender to this receiver is meant, from 1.
     pub number: u32,
     /// When it arrives. If it is sent later, it takes no time. `None` if it is lost.
     pub arrives: Option<SimTime>,

@@ -1,4 +1,6 @@
-//! Settings of leaderless systems.
+//! Settings of leaderless (Dynamo-style) systems, and the quorum that a request waits for.
+//!
+//! A "copy" is a replica that holds the key. A write waits for W of them, and a read for R.
 
 use smallvec::SmallVec;
 
@@ -43,42 +45,42 @@ pub enum QuorumScope {
     EachRegion,
 }
 
-/// Leaderless: which answers are enough.
+/// Leaderless: the responses that a request needs. Sets of nodes are bit sets: see [`NodeId::bit`].
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Quorum {
-    /// Groups of nodes, as bits, and how many answers each group needs.
+    /// Each group's members, and how many of them must respond.
     groups: SmallVec<(u16, u8), 1>,
 }
 
 impl Quorum {
-    /// Any nodes, as many as this.
-    pub fn any(need: u8) -> Self {
-        let groups = SmallVec::from([(u16::MAX, need)]);
+    /// A quorum of any `size` nodes.
+    pub fn any(size: u8) -> Self {
+        let groups = SmallVec::from([(u16::MAX, size)]);
         Quorum { groups }
     }
 
-    /// The answers that a request for a key waits for. `need` only counts if they may come from any copies.
+    /// The quorum that `coordinator` needs for a request on `key`. `size` (W or R) is used only with [`QuorumScope::All`].
     pub fn new(
         scope: QuorumScope,
-        need: u8,
+        size: u8,
         key: KeyId,
-        at: NodeId,
+        coordinator: NodeId,
         structure: &Structure,
     ) -> Self {
-        let own = structure.region_of(Place::Node(at)).0;
+        let own_region = structure.region_of(Place::Node(coordinator)).0;
         let regions = match scope {
-            QuorumScope::All => return Quorum::any(need),
-            QuorumScope::OwnRegion => own..own + 1,
+            QuorumScope::All => return Quorum::any(size),
+            QuorumScope::OwnRegion => own_region..own_region + 1,
             QuorumScope::EachRegion => 0..structure.regions,
         };
         let majority = |region| {
-            let is_there =
+            let is_in_region =
                 |node: &NodeId| structure.region_of(Place::Node(*node)) == RegionId(region);
-            let copies = structure.copies_of(key).filter(is_there);
-            let copies = copies.fold(0_u16, |all, node| all | node.bit());
+            let copies = structure.copies_of(key).filter(is_in_region);
+            let copies = copies.fold(0_u16, |bits, node| bits | node.bit());
             (copies, copies.count_ones() as u8 / 2 + 1)
         };
-        // A region without a copy has nobody to ask. If it is the only one, nothing is ever enough.
+        // Regions without a copy are skipped. But with `OwnRegion` the empty group stays, so the quorum is never met.
         let groups = regions.map(majority);
         let groups = groups.filter(|(copies, _)| *copies != 0 || scope == QuorumScope::OwnRegion);
         Quorum {
@@ -86,18 +88,19 @@ impl Quorum {
         }
     }
 
-    /// How many answers it takes.
+    /// Returns how many responses are needed in total.
     pub fn need(&self) -> u8 {
         self.groups.iter().map(|(_, need)| need).sum()
     }
 
-    /// How many of the needed answers are there, if these nodes have answered.
+    /// Returns how many of the needed responses have arrived, if these nodes have answered.
     pub fn have(&self, answered: u16) -> u8 {
-        let of = |(group, need): &(u16, u8)| ((group & answered).count_ones() as u8).min(*need);
-        self.groups.iter().map(of).sum()
+        let counted =
+            |(group, need): &(u16, u8)| ((group & answered).count_ones() as u8).min(*need);
+        self.groups.iter().map(counted).sum()
     }
 
-    /// Whether the answer of a node counts, if these others have answered. Both are bits.
+    /// Whether a response from `node`, given as its bit, would bring the quorum closer.
     pub(crate) fn counts(&self, node: u16, answered: u16) -> bool {
         let mut groups = self.groups.iter();
         groups.any(|(group, need)| {
@@ -113,20 +116,20 @@ impl Quorum {
 }
 
 impl Settings {
-    /// Leaderless: whether each read asks a copy that has the last acknowledged write.
+    /// Leaderless: whether read and write quorums intersect, so that each read asks a copy that has the last acknowledged write.
     pub fn overlap(&self, structure: &Structure) -> bool {
-        let least = |scope, need| {
+        // The smallest quorum over all keys and coordinators.
+        let min_size = |scope, size| {
             let keys = (0..structure.keys.max(1)).map(KeyId);
-            let at = |key| structure.replicas().map(move |node| (key, node));
-            let needs = keys.flat_map(at);
-            let needs =
-                needs.map(|(key, node)| Quorum::new(scope, need, key, node, structure).need());
-            needs.min().unwrap_or(need)
+            let requests = keys.flat_map(|key| structure.replicas().map(move |node| (key, node)));
+            let sizes =
+                requests.map(|(key, node)| Quorum::new(scope, size, key, node, structure).need());
+            sizes.min().unwrap_or(size)
         };
-        let (written, read) = (self.write_quorum, self.read_quorum);
-        let each = written == QuorumScope::EachRegion && read != QuorumScope::All
-            || read == QuorumScope::EachRegion && written != QuorumScope::All;
-        each || least(written, self.w) + least(read, self.r) > structure.copies
+        let (write, read) = (self.write_quorum, self.read_quorum);
+        let share_a_region = write == QuorumScope::EachRegion && read != QuorumScope::All
+            || read == QuorumScope::EachRegion && write != QuorumScope::All;
+        share_a_region || min_size(write, self.w) + min_size(read, self.r) > structure.copies
     }
 }
 
@@ -135,7 +138,7 @@ impl Settings {
 pub enum Repair {
     /// Nothing.
     Off,
-    /// It answers, and then sends them what they lack.
+    /// Answers first, and repairs them afterwards.
     Background,
     /// The copies that it heard from have it before the read answers (Cassandra).
     Contacted,

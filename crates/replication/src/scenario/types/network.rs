@@ -1,11 +1,11 @@
-//! What delays and loses messages.
+//! The network model's parameters: delays, losses, distances between regions, and replication lag.
 
 use super::Structure;
 use crate::primitives::delay::Delay;
 use crate::primitives::ids::{Place, RegionId};
 use crate::primitives::jitter::Spells;
 
-/// What delays and loses messages.
+/// The delays and faults of the network.
 #[derive(Clone, Debug, PartialEq)]
 pub struct NetworkSettings {
     /// Replication lag, with all its parts: from when a write is on a leader's disk until reads at the
@@ -17,13 +17,13 @@ pub struct NetworkSettings {
     pub peer: Delay,
     /// Between clients and replicas.
     pub client: Delay,
-    /// Leaderless, write out.
+    /// Leaderless: a write request, from the coordinator to a replica.
     pub w: Delay,
-    /// Leaderless, acknowledgement back.
+    /// Leaderless: a write's acknowledgement.
     pub a: Delay,
-    /// Leaderless, read out.
+    /// Leaderless: a read request, from the coordinator to a replica.
     pub r: Delay,
-    /// Leaderless, response back.
+    /// Leaderless: a read's response.
     pub s: Delay,
     /// How many of a million messages are lost.
     pub loss_ppm: u32,
@@ -32,10 +32,9 @@ pub struct NetworkSettings {
     /// How many of a million messages are held back, so that later ones overtake them. This never happens in the
     /// ordered stream of a log.
     pub reorder_ppm: u32,
-    /// How long those are held back.
+    /// How long a held-back message is delayed.
     pub reorder_us: u64,
-    /// One way between regions, in microseconds. It is added to every delay. The rows are the regions where messages
-    /// start, the columns those where they arrive.
+    /// The one-way delays between regions, as a row-major matrix `[from][to]`. They are added to every delay.
     pub distances_us: Vec<u64>,
     /// Leaderless: how much longer each leg takes to any replica but the near one, in microseconds. The near one is
     /// drawn for each operation, as in the WAN model of Bailis et al. (VLDB 2012).
@@ -44,9 +43,9 @@ pub struct NetworkSettings {
 
 impl NetworkSettings {
     /// One way between two regions, in microseconds.
-    pub fn distance_us(&self, from: RegionId, to: RegionId, regions: u8) -> u64 {
-        let at = usize::from(from.0) * usize::from(regions) + usize::from(to.0);
-        self.distances_us.get(at).copied().unwrap_or(0)
+    pub fn distance_us(&self, from: RegionId, to: RegionId, region_count: u8) -> u64 {
+        let index = usize::from(from.0) * usize::from(region_count) + usize::from(to.0);
+        self.distances_us.get(index).copied().unwrap_or(0)
     }
 
     /// How long a slow round trip to the farthest replica takes, in microseconds. Of 1,000 one-way trips, 999 take
@@ -65,7 +64,7 @@ impl NetworkSettings {
 /// How replication lag is divided: see [`streams`](crate::protocol::streams).
 #[derive(Clone, Debug, PartialEq)]
 pub struct LagPlaces {
-    /// Whether the scenario says where the lag is. Otherwise the places are assumed.
+    /// Whether the scenario says how the lag is divided. Otherwise the shares are assumed.
     pub is_known: bool,
     /// Waiting at the sender.
     pub unsent: Delay,

@@ -1,6 +1,6 @@
-//! Where reads go.
+//! Read routing: the policies that choose a replica for a read, session tokens, and staleness budgets.
 
-/// Where reads go.
+/// Which replica a client sends a read to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ReadPolicy {
     /// The leader. In a leaderless system, this means the same as `Any`.
@@ -13,7 +13,7 @@ pub enum ReadPolicy {
     Nearest,
     /// The leader for some time after the client's own last write, else any.
     LeaderAfterWrite {
-        /// How long.
+        /// How long after a write the client reads from the leader.
         window_us: u64,
     },
     /// Any replica whose history has what the session has written and seen. A replica that lacks it waits for it.
@@ -27,7 +27,7 @@ pub enum ReadPolicy {
         report_us: u64,
         /// The hard bound: nobody reads from a replica with more lag than this.
         evict_us: u64,
-        /// At this lag or less, clients read from it again.
+        /// At this lag or less, an evicted replica gets reads again.
         return_us: u64,
     },
 }
@@ -42,10 +42,10 @@ pub enum Token {
     Position,
 }
 
-/// Lag budget: what a read path tolerates.
+/// Lag budget: a named class of reads, and the staleness that it tolerates.
 #[derive(Clone, Debug, PartialEq)]
 pub struct ReadPath {
-    /// Its name.
+    /// The name by which a read chooses this path.
     pub name: String,
     /// Staleness in time, in microseconds. With 0, only the leader answers.
     pub max_us: Option<u64>,

@@ -1,4 +1,4 @@
-//! What is done to a run, and when.
+//! The script of a scenario: timed interventions, such as faults and changes of settings. Also the limits that end a run.
 
 use super::{Act, Settings};
 use crate::primitives::ids::{ClientId, NodeId, Places};
@@ -10,9 +10,9 @@ use crate::primitives::time::SimTime;
 pub struct Scripted {
     /// When it takes effect.
     pub at: SimTime,
-    /// Its place in the document's script.
+    /// The index in the document's `script`, which need not be in order of time.
     pub entry: u16,
-    /// What it does.
+    /// What happens.
     pub does: Intervention,
 }
 
@@ -21,47 +21,47 @@ pub struct Scripted {
 pub enum Intervention {
     /// A replica stops.
     Crash {
-        /// Which.
+        /// The node that crashes.
         node: Target,
         /// Whether its disk is lost with it.
         lose_disk: bool,
-        /// It happens at a random moment, up to this much later, in microseconds.
+        /// The crash happens at a random moment, up to this many microseconds later.
         within_us: u64,
     },
     /// A replica starts again.
     Restart(Target),
-    /// A replica does nothing for now.
+    /// A replica is suspended, and keeps its memory.
     Pause(Target),
     /// A paused replica goes on.
     Resume(Target),
     /// A replica's clock is off from now on.
     Skew {
-        /// Which.
+        /// The replica whose clock is changed.
         node: Target,
         /// Microseconds ahead of true time.
         by_us: i64,
     },
     /// Links stop working.
     Cut {
-        /// These places.
+        /// The endpoints at one end.
         from: Targets,
-        /// The places at the other end. `None` for all others.
+        /// The endpoints at the other end. `None` for all others.
         to: Option<Targets>,
         /// Whether only messages in this direction are lost.
         one_way: bool,
     },
     /// Links work again, and at their usual speed.
     Heal {
-        /// These places; `None` for all.
+        /// The endpoints at one end. `None` for all.
         from: Option<Targets>,
-        /// The places at the other end. `None` for all others.
+        /// The endpoints at the other end. `None` for all others.
         to: Option<Targets>,
     },
     /// Links are slower, both ways.
     Slow {
-        /// These places.
+        /// The endpoints at one end.
         from: Targets,
-        /// The places at the other end. `None` for all others.
+        /// The endpoints at the other end. `None` for all others.
         to: Option<Targets>,
         /// How much longer messages take, in microseconds; 0 is as usual.
         by_us: u64,
@@ -70,7 +70,7 @@ pub enum Intervention {
     Drop(OnTheWire),
     /// A message on the wire is held up. Later messages in its stream wait for it.
     Delay {
-        /// Which.
+        /// The message.
         which: OnTheWire,
         /// How long, in microseconds.
         by_us: u64,
@@ -84,24 +84,25 @@ pub enum Intervention {
     },
     /// One leader: a replica becomes the leader by order.
     Promote {
-        /// Which.
+        /// The new leader.
         node: NodeId,
-        /// Whether at once, whatever it lacks.
+        /// Whether it leads at once, even if it lacks writes.
         forced: bool,
     },
-    /// These settings are in force from now on.
+    /// Replaces the settings from now on.
     Set(Box<Settings>),
     /// A client does something that is not on its list, as soon as it is free.
     Do {
-        /// Who.
+        /// The client.
         client: ClientId,
-        /// What.
+        /// The request to make.
         act: Act,
     },
 }
 
 impl Intervention {
-    /// What an entry does that only says something: it drops a message from nowhere. So the run lasts until then.
+    /// A no-op, for an entry that has only a caption (`say`). It drops a message from nowhere, and so makes the run last until
+    /// then.
     pub(crate) const NOTHING: Intervention = {
         let nowhere = Targets {
             places: Places {
@@ -136,25 +137,24 @@ impl Target {
     }
 }
 
-/// A message that an intervention hits, described by what people can see. The number of its record would
-/// not work: with other settings, another message may have that number, or none.
+/// Selects a message in flight by what a viewer can see. The number of its record would not work: with other settings, another
+/// message may have that number, or none.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct OnTheWire {
     /// The sender is one of these.
     pub from: Targets,
     /// The receiver is one of these.
     pub to: Targets,
-    /// Its kind; `None` for any.
+    /// The kind of message; `None` for any.
     pub message: Option<MessageKind>,
-    /// Its number among those on the wire, from 1, counted from the oldest. If there are fewer, nothing
-    /// happens.
+    /// Which of the matching messages is meant, from 1, oldest first. If there are fewer, nothing happens.
     pub number: u16,
 }
 
 /// Several places that an intervention hits.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Targets {
-    /// These.
+    /// The endpoints that are named.
     pub places: Places,
     /// Whether the leader of the first partition at that moment is hit too.
     pub leader: bool,

@@ -1,4 +1,4 @@
-//! The settings that a run starts with.
+//! The parameters of a run that its script can change. A prefix such as "One leader:" says which protocols use a field.
 
 use super::{
     Ack, AckWhen, Fencing, LeaderReads, NetworkSettings, QuorumScope, ReadPath, ReadPolicy,
@@ -91,7 +91,7 @@ pub struct Settings {
 /// How backups are made.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Backups {
-    /// How often.
+    /// The interval between backups.
     pub every_us: u64,
     /// How many are kept.
     pub keep: u8,

@@ -1,4 +1,4 @@
-//! Settings of systems with one leader.
+//! Settings of single-leader replication: acknowledgement, visibility, failover and leases.
 
 use crate::primitives::ids::NodeId;
 
@@ -11,32 +11,32 @@ pub enum Promotion {
     Reachable,
 }
 
-/// One leader: when the client hears "done".
+/// One leader: which replicas must have a write before it is acknowledged to the client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Ack {
-    /// The leader has it.
+    /// Only the leader.
     Async,
-    /// The leader and `k` followers have it, or the leader alone once that takes too long.
+    /// The leader and `k` followers, or the leader alone once that takes too long.
     SemiSync {
         /// How many followers.
         k: u8,
         /// How long before falling back.
         timeout_us: u64,
     },
-    /// Every follower has it.
+    /// Every follower.
     Sync,
-    /// A majority has it, the leader included.
+    /// A majority, the leader included.
     Quorum,
-    /// PostgreSQL: standbys on a list have it. It never falls back.
+    /// PostgreSQL: some standbys of a list. There is no fallback.
     Standbys {
-        /// How many of them.
+        /// How many standbys.
         count: u8,
         /// Whether only the first connected ones on the list count, or any of them.
         first: bool,
-        /// The list.
+        /// The standbys, in order of priority.
         list: NodeList,
     },
-    /// Every member of a set has it. A member that falls behind leaves the set. Only members may lead.
+    /// Every member of the in-sync set. A member that falls behind leaves the set. Only members may lead.
     InSync {
         /// With fewer members than this, no writes are taken.
         min: u8,
@@ -47,16 +47,16 @@ pub enum Ack {
     },
 }
 
-/// Nodes in an order, at most 12.
+/// An ordered list of at most 12 nodes.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct NodeList {
+    /// Four bits for each node, which hold its number plus 1. A 0 ends the list.
     packed: u64,
 }
 
 impl NodeList {
-    /// Its nodes, in order.
+    /// Returns the nodes, in order.
     pub fn iter(self) -> impl Iterator<Item = NodeId> {
-        // Each node has four bits, which hold its number plus 1. 0 ends the list.
         (0..12)
             .map(move |i| (self.packed >> (4 * i)) & 0xf)
             .take_while(|nibble| *nibble != 0)
@@ -76,9 +76,9 @@ impl FromIterator<NodeId> for NodeList {
 /// One leader: what a follower's acknowledgement means.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum AckWhen {
-    /// It is in the follower's memory (PostgreSQL's `remote_write`).
+    /// The entry is in the follower's memory (PostgreSQL's `remote_write`).
     Received,
-    /// It is on the follower's disk.
+    /// The entry is on the follower's disk.
     Persisted,
     /// Reads at the follower show it (PostgreSQL's `remote_apply`).
     Applied,
@@ -98,24 +98,24 @@ pub enum Visible {
 /// One leader: what a leader does once it could know that a failover manager has replaced it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ReplacedLeader {
-    /// It discards what its successor doesn't have, and follows.
+    /// Discards what its successor doesn't have, and follows.
     Follows,
-    /// It goes on taking writes, even after a restart, until its disk is lost. In practice, somebody has to stop it
-    /// and rebuild its data.
+    /// Keeps taking writes, even after a restart, until its disk is lost. In practice, somebody has to stop it and rebuild its
+    /// data.
     GoesOn,
 }
 
 /// One leader: leases.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Fencing {
-    /// How long after a majority's answer a leader may say "done" and serve.
+    /// How long after a majority's answer a leader may acknowledge writes and serve reads.
     pub lease_us: u64,
     /// How much longer its successor waits, since clocks differ.
     pub clock_error_us: u64,
 }
 
 impl Fencing {
-    /// The usual leases. They are long enough to survive one lost heartbeat.
+    /// Returns the default leases, which are long enough to survive one lost heartbeat.
     pub fn usual(heartbeat_us: u64) -> Self {
         Fencing {
             lease_us: heartbeat_us.saturating_mul(2).max(300_000),
@@ -140,7 +140,7 @@ pub enum Stream {
 pub enum LeaderReads {
     /// Nothing: if it has been deposed without knowing it, the answer is stale.
     Local,
-    /// It must hold a lease: see [`Fencing`].
+    /// Checks that it holds a lease: see [`Fencing`].
     Lease,
     /// A majority confirms that it still leads.
     Confirmed,
@@ -152,9 +152,9 @@ pub enum LeaderReads {
 pub enum RestartedLeader {
     /// Nothing: the replica is a follower until the next failover.
     Waits,
-    /// It goes on leading, unless a follower has more of the log.
+    /// The replica keeps leading, unless a follower has more of the log.
     Resumes,
-    /// It goes on leading, whatever it has lost. Its followers copy that.
+    /// The replica keeps leading, whatever it has lost. Its followers copy that.
     Overwrites,
 }
 
@@ -162,7 +162,7 @@ pub enum RestartedLeader {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum MemberWait {
-    /// It waits for no particular member: any majority is enough.
+    /// Not at all: any majority is enough.
     Majority,
     /// For two heartbeats in each write, until it is expelled.
     Briefly,
@@ -176,10 +176,10 @@ pub enum MemberWait {
 pub enum Backlog {
     /// Applying them takes no time.
     Instant,
-    /// It applies them before it serves as a leader.
+    /// Applies them before serving as a leader.
     AppliedFirst,
-    /// It serves at once, and shows old data until it has applied them.
+    /// Serves at once, and shows old data until they are applied.
     ServedStale,
-    /// It throws them away.
+    /// Throws them away.
     Discarded,
 }

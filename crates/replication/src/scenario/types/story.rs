@@ -1,4 +1,4 @@
-//! The texts of a scenario, its names, and the verdicts that it must give.
+//! The presentation side of a scenario: captions, expected verdicts, an exercise's goal, and the names behind the numeric IDs.
 
 use serde::Serialize;
 use serde_json::Value as Json;
@@ -9,12 +9,12 @@ use text::tr;
 use crate::primitives::ids::{ClientId, KeyId, NodeId, Place, TextId, Value};
 use crate::primitives::promise::Promise;
 
-/// What to say on a model event.
+/// A caption that is shown when an event happens.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Narration {
     /// The event.
     pub on: NarrationEvent,
-    /// What to say.
+    /// The caption.
     pub say: String,
 }
 
@@ -25,7 +25,7 @@ pub enum NarrationEvent {
     Start,
     /// `"broken:<promise>"`.
     Broken(Promise),
-    /// `"acknowledged"`: the first write is told "done".
+    /// `"acknowledged"`: the first write is acknowledged to its client.
     Acknowledged,
     /// `"crashed"`.
     Crashed,
@@ -83,14 +83,14 @@ pub struct Expect {
 }
 
 impl Expect {
-    /// The standard promises that it has a verdict on, the broken ones first.
+    /// Returns the standard promises that have an expected verdict, the broken ones first.
     pub fn standard_promises(&self) -> Vec<Promise> {
         let all = self.broken.iter().chain(&self.kept).copied();
         all.filter(|promise| promise.is_standard()).collect()
     }
 }
 
-/// What visitors are asked to reach by changing settings.
+/// The goal of an exercise, which visitors try to reach by changing settings.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Goal {
     /// Each of these promises is kept.
@@ -99,13 +99,13 @@ pub struct Goal {
     pub stale_reads: Option<u32>,
     /// How many seeds are run, from 0 on.
     pub seeds: u32,
-    /// JSON pointers of whole numbers. The goal is not reached if one of them could be lower by 1.
+    /// JSON pointers of integer settings to minimise. The goal is not reached if one of them could be lower by 1.
     pub least: Vec<String>,
     /// JSON pointers and values: a change that reaches the goal. Empty if the file has none.
     pub answer: Vec<(String, Json)>,
 }
 
-/// Names for the numbers.
+/// The names behind the numeric IDs. Each list is indexed by its kind of ID.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Names {
     /// Replicas, then the proxy or the managers.

@@ -49,9 +49,9 @@ impl Structure {
 
     /// The proxy's number, if there is one.
     pub fn proxy(&self) -> Option<NodeId> {
-        let has_one =
+        let has_proxy =
             self.kind == ProtocolKind::Leaderless && self.coordinator == Coordinator::Proxy;
-        has_one.then_some(NodeId(self.nodes))
+        has_proxy.then_some(NodeId(self.nodes))
     }
 
     /// The number of the failover manager, or of the first one, if there is any.
@@ -74,7 +74,7 @@ impl Structure {
         self.kind == ProtocolKind::SingleLeader || self.conflicts == Conflicts::Refuse
     }
 
-    /// The nodes that are no replicas: the proxy, or the managers.
+    /// The nodes that are not replicas: the proxy, or the managers.
     pub fn extras(&self) -> impl Iterator<Item = NodeId> + use<> {
         self.managers().chain(self.proxy())
     }
@@ -92,7 +92,7 @@ impl Structure {
     /// Leaderless: the replicas that hold a key. They depend on the key alone.
     pub fn copies_of(&self, key: KeyId) -> impl Iterator<Item = NodeId> + use<> {
         let (first, nodes) = (key.0 % self.nodes, self.nodes);
-        // This saves a division for each copy.
+        // The same as `node % nodes`, without a division for each copy.
         let on_ring = move |node| NodeId(if node < nodes { node } else { node - nodes });
         (first..first + self.copies).map(on_ring)
     }
@@ -107,7 +107,7 @@ impl Structure {
 
     /// Many leaders: the leader of a region, its first node.
     pub fn leader_of(&self, region: RegionId) -> NodeId {
-        let first = self.region_by_node.iter().position(|of| *of == region);
+        let first = self.region_by_node.iter().position(|&r| r == region);
         NodeId(first.unwrap_or(0) as u8)
     }
 }

@@ -1,21 +1,23 @@
-//! A scenario's JSON as people type it: see [`text::lenient_json`].
+//! Reads hand-written scenario JSON, with comments, trailing commas and the like, by rewriting it with [`text::lenient_json`].
 
 use text::lenient_json::{SyntaxError, to_strict};
 
-use super::reader::{ScenarioError, parse_text};
+use super::reader::parse_text;
+use crate::scenario::error::ScenarioError;
 
+/// Added to a syntax error if the text looks like a recorded history of operations.
 const HISTORY_HINT: &str = ". This is a history, not a scenario: `replicascope history` judges it, and so does “Judge a history” on the page";
 
 /// Rewrites a typed scenario as strict JSON. Everything stays on its line.
 ///
 /// # Errors
-/// One that names the line and the column, and says what to write there.
+/// The error names the line and the column, and says what to write there.
 #[doc(hidden)]
 pub fn as_json(text: &str) -> Result<String, ScenarioError> {
     rewrite(text).map_err(|error| ScenarioError::new("", error.to_string()))
 }
 
-/// Why a typed scenario is no JSON document. `None` if it is one, or is empty.
+/// Returns why a hand-written scenario is not valid JSON. `None` if it is valid, or empty.
 #[doc(hidden)]
 pub fn syntax_error(text: &str) -> Option<SyntaxError> {
     if text.trim().is_empty() {

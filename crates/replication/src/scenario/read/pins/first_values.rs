@@ -1,22 +1,23 @@
-//! `/start`: the values that all copies hold before the first write.
+//! Reads `/start`: the initial values that all replicas hold before the first write.
 
 use serde_json::Value as Json;
 
 use crate::primitives::ids::{ItemId, ItemSet, KeyId, TextId, Value};
 use crate::scenario::Scenario;
-use crate::scenario::read::applications::bare;
-use crate::scenario::read::clients::Mentioned;
-use crate::scenario::read::reader::{At, Read};
+use crate::scenario::error::ReadResult;
+use crate::scenario::read::applications::without_isolates;
+use crate::scenario::read::clients::SymbolTable;
+use crate::scenario::read::reader::Input;
 
-/// Checks the first values, and numbers the keys, texts and items in them.
-pub(crate) fn mention(document: &Json, mentioned: &mut Mentioned) -> Read<()> {
+/// Validates the initial values, and assigns IDs to the keys, texts and items in them.
+pub(crate) fn declare_first_values(document: &Json, symbols: &mut SymbolTable) -> ReadResult<()> {
     let Some(start) = document.get("start") else {
         return Ok(());
     };
-    let start = At::new("/start", Some(start));
+    let start = Input::new("/start", Some(start));
     let start = start.any_object("an object of keys and their first values")?;
-    for (name, at) in start.fields() {
-        mentioned.first_value(name, &at)?;
+    for (name, input) in start.fields() {
+        symbols.first_value(name, &input)?;
     }
     Ok(())
 }
@@ -31,21 +32,23 @@ pub(crate) fn by_key(scenario: &Scenario) -> Vec<Value> {
 }
 
 impl Scenario {
-    /// What all copies hold of a key before its first write. No write has made this value, so it has no version.
+    /// Returns what all replicas hold for a key before its first write. No write has made this value, so it has no version.
     pub(crate) fn first_value(&self, key: KeyId) -> Value {
         let names = &self.names;
-        let number = |among: &[String], name: &Json| {
-            let mut among = among.iter();
-            among.position(|known| Some(bare(known)) == name.as_str())
+        let index_of = |table: &[String], name: &Json| {
+            table
+                .iter()
+                .position(|known| Some(without_isolates(known)) == name.as_str())
         };
-        let value = match &self.document["start"][bare(&names.keys[usize::from(key.0)])] {
+        let value = match &self.document["start"][without_isolates(&names.keys[usize::from(key.0)])]
+        {
             Json::Array(items) => {
-                let items = items.iter().filter_map(|item| number(&names.items, item));
-                let set = items.fold(ItemSet::default(), |set, it| set.with(ItemId(it as u8)));
+                let items = items.iter().filter_map(|item| index_of(&names.items, item));
+                let set = items.fold(ItemSet::default(), |set, item| set.with(ItemId(item as u8)));
                 Some(Value::Set(set))
             }
             text @ Json::String(_) => {
-                number(&names.texts, text).map(|text| Value::Text(TextId(text as u16)))
+                index_of(&names.texts, text).map(|text| Value::Text(TextId(text as u16)))
             }
             other => other.as_f64().map(|number| Value::Number(number as i64)),
         };

@@ -1,7 +1,9 @@
-//! Reads what pins a figure: the names of replicas, first values, `ask`, `via`, `say`, and clients that coordinate.
+//! Reads the "pins": fields that replace random or default choices, so that a scenario can reproduce a given figure under every
+//! seed.
 //!
-//! These fields stay in the document. They are checked once, and the methods of
-//! [`Scenario`] in this folder read them again.
+//! These are the names of replicas, initial values, the routing of single requests (`ask`, `via`), captions (`say`), and clients
+//! that coordinate. They stay in the JSON document. [`finish`] validates them once, and the methods of [`Scenario`] parse them
+//! again on demand.
 
 pub(crate) mod first_values;
 mod names;
@@ -9,32 +11,34 @@ mod steps;
 
 use serde_json::Value as Json;
 
-pub(super) use first_values::mention;
-pub(super) use names::{rename, spell_out};
+pub(super) use first_values::declare_first_values;
+pub(super) use names::expand_names;
 pub(crate) use steps::Route;
-pub(super) use steps::yield_to_policy;
+pub(super) use steps::drop_asks_for_policy;
 pub use steps::{StepLine, StepTrigger};
 
-use super::reader::{At, Read};
+use super::reader::Input;
 use crate::primitives::ids::{NodeId, OpId, Place};
+use crate::scenario::error::ReadResult;
 use crate::scenario::{Intervention, Scenario, Versions, fields};
 
 impl Scenario {
     /// Leaderless: whether each client is its own coordinator.
     ///
-    /// The [proxy](crate::scenario::Structure::proxy) then does this work for all clients, but it is no place: every
+    /// The [proxy](crate::scenario::Structure::proxy) then does this work for all clients, but it is not an endpoint: every
     /// message goes between a client and a copy, and nothing can name it or happen to it.
     pub fn clients_coordinate(&self) -> bool {
         fields::clients_coordinate(&self.document)
     }
 
-    /// All nodes that something can happen to: not the proxy of clients that coordinate.
+    /// Returns the nodes that faults can hit: all but the proxy that stands in for coordinating clients.
     pub fn real_nodes(&self) -> impl Iterator<Item = NodeId> + use<> {
         let count = self.structure.region_by_node.len() as u8;
         (0..count - u8::from(self.clients_coordinate())).map(NodeId)
     }
 
-    /// The place at which a node works on an operation. That is the node, unless clients coordinate and it is their proxy.
+    /// Returns the endpoint at which a node works on an operation: the client if the node is the proxy of coordinating clients,
+    /// else the node.
     pub fn place_of(&self, node: NodeId, op: OpId) -> Place {
         if node.0 == self.structure.nodes && self.clients_coordinate() {
             Place::Client(op.client)
@@ -43,13 +47,13 @@ impl Scenario {
         }
     }
 
-    /// The lines in `say`: those of the clients' steps, then those of the script.
+    /// Returns the captions in `say`: those of the clients' steps, then those of the script.
     #[doc(hidden)]
     pub fn step_lines(&self) -> Vec<StepLine<'_>> {
-        steps::lines(self)
+        steps::captions(self)
     }
 
-    /// Whether it has any line, in `narration` or in a `say`.
+    /// Whether the scenario has any caption, in `narration` or in a `say`.
     #[doc(hidden)]
     pub fn is_narrated(&self) -> bool {
         !self.narration.is_empty() || !self.step_lines().is_empty()
@@ -58,10 +62,10 @@ impl Scenario {
     /// Sets each `say` to `null`. All entries of the script stay, so the run is the same.
     #[doc(hidden)]
     pub fn remove_step_lines(&mut self) {
-        steps::remove_lines(&mut self.document);
+        steps::remove_captions(&mut self.document);
     }
 
-    /// Its document without the fields that only hold words for people. No run depends on them.
+    /// Returns the document without the fields that only hold text for people. No run depends on them.
     pub(crate) fn document_without_texts(&self) -> Json {
         const TEXTS: [&str; 6] = [
             "title",
@@ -75,14 +79,14 @@ impl Scenario {
         if let Some(fields) = document.as_object_mut() {
             fields.retain(|name, _| !TEXTS.contains(&name.as_str()));
         }
-        steps::edit_all(&mut document, |entry| drop(entry.shift_remove("say")));
+        steps::edit_steps_and_entries(&mut document, |entry| drop(entry.shift_remove("say")));
         document
     }
 }
 
-/// Checks the rest, in a scenario whose other fields are valid.
-pub(super) fn finish(scenario: &mut Scenario) -> Read<()> {
-    names::check_against_others(scenario)?;
+/// Validates the pins, in a scenario whose other fields are valid, and completes `about` and the nodes' names.
+pub(super) fn finish(scenario: &mut Scenario) -> ReadResult<()> {
+    names::check_against_clients(scenario)?;
     check_sets(scenario)?;
     if scenario.clients_coordinate() && scenario.structure.versions == Versions::Dotted {
         let allowed = "with version vectors, a node has to number the writes; proxy, node";
@@ -99,23 +103,24 @@ pub(super) fn finish(scenario: &mut Scenario) -> Read<()> {
 }
 
 /// Refuses a `set` that renames replicas, or changes whether clients coordinate.
-fn check_sets(scenario: &Scenario) -> Read<()> {
-    let fixed = |document: &Json| {
+fn check_sets(scenario: &Scenario) -> ReadResult<()> {
+    let fixed_values = |document: &Json| {
         let names = fields::NAMES.written(document).cloned();
         (names, fields::clients_coordinate(document))
     };
-    let may_change_them = |pointer: &String| {
+    let may_change_fixed = |pointer: &String| {
         let fields = [fields::NAMES.pointer, fields::COORDINATOR.pointer];
         pointer == "/protocol" || fields.iter().any(|field| pointer.starts_with(field))
     };
-    for (done, entry) in (1..).zip(&scenario.script) {
+    for (entry_count, entry) in (1..).zip(&scenario.script) {
         let set = &scenario.document["script"][usize::from(entry.entry)]["set"];
         if matches!(entry.does, Intervention::Set(_))
-            && (set.as_object()).is_some_and(|set| set.keys().any(may_change_them))
-            && fixed(&scenario.in_force_after(done)) != fixed(&scenario.document)
+            && (set.as_object()).is_some_and(|set| set.keys().any(may_change_fixed))
+            && fixed_values(&scenario.in_force_after(entry_count))
+                != fixed_values(&scenario.document)
         {
-            let at = At::new(&format!("/script/{}/set", entry.entry), Some(set));
-            return Err(at.refuse("names and the coordinator can't change within a run"));
+            let input = Input::new(&format!("/script/{}/set", entry.entry), Some(set));
+            return Err(input.refuse("names and the coordinator can't change within a run"));
         }
     }
     Ok(())

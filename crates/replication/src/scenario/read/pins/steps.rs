@@ -1,28 +1,31 @@
-//! What a step or an entry of the script can pin: where it goes (`ask`, `via`), and what is said (`say`).
+//! Reads the fields of a step or a script entry that fix where its request goes (`ask`, `via`), and its caption (`say`).
 
 use serde_json::{Map, Value as Json};
 
 use crate::primitives::ids::{ClientId, NodeId, OpId, Place};
 use crate::primitives::time::SimTime;
-use crate::scenario::read::applications::{bare, entry_field, op_field, step_field};
-use crate::scenario::read::reader::{At, Read, listed};
+use crate::scenario::error::ReadResult;
+use crate::scenario::read::applications::{entry_field, op_field, step_field, without_isolates};
+use crate::scenario::read::reader::Input;
 use crate::scenario::{ClientOperation, Intervention, ProtocolKind, Scenario, limits};
 
-/// Where an operation goes, whatever the policies say.
+/// The replicas that an operation goes to, overriding the routing policies.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct Route {
+    /// The replica that receives the request.
     pub via: Option<NodeId>,
+    /// The replicas that a read queries.
     pub ask: Vec<NodeId>,
 }
 
-/// A line of narration that a step or an entry of the script has.
+/// The caption of a step or a script entry.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 #[doc(hidden)]
 pub struct StepLine<'a> {
-    /// When it is said.
+    /// When the caption is shown.
     pub cue: StepTrigger,
-    /// What is said.
+    /// The text.
     pub say: &'a str,
 }
 
@@ -33,30 +36,33 @@ pub struct StepLine<'a> {
 pub enum StepTrigger {
     /// An operation ends.
     Ended(OpId),
-    /// It is this time.
+    /// The run reaches this time.
     At(SimTime),
 }
 
-pub(super) fn lines(scenario: &Scenario) -> Vec<StepLine<'_>> {
+/// Returns all captions: those of the clients' steps, then those of the script.
+pub(super) fn captions(scenario: &Scenario) -> Vec<StepLine<'_>> {
     let document = &scenario.document;
     let of_steps = scenario.step_ops().map(|op| {
         let steps = &document["clients"][usize::from(op.client.0)]["does"];
         (StepTrigger::Ended(op), &steps[op.number as usize])
     });
-    let mut begun = vec![0; scenario.clients.len()];
+    // For each client, how many scripted operations came before.
+    let mut op_counts = vec![0; scenario.clients.len()];
     let of_script = scenario.script.iter().map(|entry| {
         let cue = match entry.does {
             Intervention::Do { client, .. } => {
-                let begun = &mut begun[usize::from(client.0)];
-                let number = OpId::SCRIPTED + std::mem::replace(begun, *begun + 1);
+                let count = &mut op_counts[usize::from(client.0)];
+                let number = OpId::SCRIPTED + *count;
+                *count += 1;
                 StepTrigger::Ended(OpId { client, number })
             }
             _ => StepTrigger::At(entry.at),
         };
         (cue, &document["script"][usize::from(entry.entry)])
     });
-    let lines = of_steps.chain(of_script).filter_map(|(cue, written)| {
-        let say = written["say"].as_str()?;
+    let lines = of_steps.chain(of_script).filter_map(|(cue, json)| {
+        let say = json["say"].as_str()?;
         Some(StepLine { cue, say })
     });
     lines.collect()
@@ -70,28 +76,29 @@ impl Scenario {
         (route != Route::default()).then_some(route)
     }
 
-    /// Whether a client asks who leads beside this operation.
+    /// Whether the client also asks all replicas who leads, along with this operation.
     pub(crate) fn finds_leader(&self, op: OpId) -> bool {
-        op_field(self, op, "finds_leader").is_some_and(|at| at.json() == Some(&Json::Bool(true)))
+        op_field(self, op, "finds_leader")
+            .is_some_and(|input| input.json() == Some(&Json::Bool(true)))
     }
 
     /// Whether an operation of this client has `ask`, `via` or `finds_leader`.
     pub(crate) fn pins_routes(&self, client: ClientId) -> bool {
-        let has_one = |written: &Json| {
+        let has_pin = |json: &Json| {
             ["ask", "via", "finds_leader"]
                 .iter()
-                .any(|it| written.get(it).is_some())
+                .any(|name| json.get(name).is_some())
         };
         let steps = self.document["clients"][usize::from(client.0)]["does"].as_array();
-        let name = &*self.clients[usize::from(client.0)].name;
+        let client_name = &*self.clients[usize::from(client.0)].name;
         let script = self.document["script"].as_array().into_iter().flatten();
-        let scripted = script.filter(|entry| entry["client"] == name);
-        steps.into_iter().flatten().chain(scripted).any(has_one)
+        let scripted = script.filter(|entry| entry["client"] == client_name);
+        steps.into_iter().flatten().chain(scripted).any(has_pin)
     }
 }
 
 /// Changes each step of each client, and each entry of the script.
-pub(super) fn edit_all(document: &mut Json, edit: fn(&mut Map<String, Json>)) {
+pub(super) fn edit_steps_and_entries(document: &mut Json, edit: fn(&mut Map<String, Json>)) {
     fn entries(list: Option<&mut Json>) -> impl Iterator<Item = &mut Json> {
         list.and_then(Json::as_array_mut).into_iter().flatten()
     }
@@ -101,23 +108,23 @@ pub(super) fn edit_all(document: &mut Json, edit: fn(&mut Map<String, Json>)) {
     entries(document.get_mut("clients")).for_each(|client| edit_each(client.get_mut("does")));
 }
 
-pub(super) fn remove_lines(document: &mut Json) {
-    edit_all(document, |entry| drop(entry.get_mut("say").map(Json::take)));
+pub(super) fn remove_captions(document: &mut Json) {
+    edit_steps_and_entries(document, |entry| drop(entry.get_mut("say").map(Json::take)));
 }
 
-/// Call this before a document gets this policy for its reads.
+/// Removes every `ask` if the read policy is about to change to `policy`, unless the system is leaderless.
 ///
-/// With leaders, `ask` stands in for the policy. If it stayed, no other policy could cure a figure.
-pub(crate) fn yield_to_policy(document: &mut Json, policy: &Json) {
+/// With leaders, `ask` overrides the policy. If it stayed, no change of policy could fix the scenario.
+pub(crate) fn drop_asks_for_policy(document: &mut Json, policy: &Json) {
     if document["protocol"]["kind"] != "leaderless" && document["reads"]["policy"] != *policy {
-        edit_all(document, |entry| drop(entry.shift_remove("ask")));
+        edit_steps_and_entries(document, |entry| drop(entry.shift_remove("ask")));
     }
 }
 
-pub(super) fn check(scenario: &Scenario) -> Read<()> {
+pub(super) fn check(scenario: &Scenario) -> ReadResult<()> {
     for op in scenario.step_ops() {
         let operation = scenario.steps_of(op.client)[op.number as usize].act.deed;
-        check_one(scenario, Some(operation), &|name| {
+        check_request(scenario, Some(operation), &|name| {
             step_field(scenario, op, name)
         })?;
     }
@@ -126,71 +133,79 @@ pub(super) fn check(scenario: &Scenario) -> Read<()> {
             Intervention::Do { act, .. } => Some(act.deed),
             _ => None,
         };
-        check_one(scenario, operation, &|name| {
+        check_request(scenario, operation, &|name| {
             entry_field(scenario, entry.entry, name)
         })?;
     }
     Ok(())
 }
 
-fn check_one<'a>(
+fn check_request<'a>(
     scenario: &Scenario,
     operation: Option<ClientOperation>,
-    field: &dyn Fn(&str) -> Option<At<'a>>,
-) -> Read<()> {
-    if let Some(at) = field("say").filter(|at| at.json() != Some(&Json::Null)) {
-        at.name(limits::SAY_CHARS)?;
+    field: &dyn Fn(&str) -> Option<Input<'a>>,
+) -> ReadResult<()> {
+    if let Some(input) = field("say").filter(|input| input.json() != Some(&Json::Null)) {
+        input.nonempty_text(limits::SAY_CHARS)?;
     }
     let Some(operation) = operation else {
         return Ok(());
     };
-    if let Some(at) = field("finds_leader")
-        && at.boolean()?
+    if let Some(input) = field("finds_leader")
+        && input.boolean()?
         && scenario.structure.kind != ProtocolKind::SingleLeader
     {
-        return Err(at.refuse("only single_leader has one leader to find; false"));
+        return Err(input.refuse("only single_leader has one leader to find; false"));
     }
     let (ask, via) = (field("ask"), field("via"));
     let route = route(scenario, ask.as_ref(), via.as_ref())?;
     let structure = &scenario.structure;
-    let name = |node| bare(scenario.names.node(node));
-    if let Some((at, node)) = via.as_ref().zip(route.via) {
+    let name = |node| without_isolates(scenario.names.node(node));
+    if let Some((input, node)) = via.as_ref().zip(route.via) {
         let leader = structure.leader_of(structure.region_of(Place::Node(node)));
         if structure.proxy().is_some() {
             return Err(
-                at.refuse("it names the coordinator, so it needs \"coordinator\": \"node\"")
+                input.refuse("it names the coordinator, so it needs \"coordinator\": \"node\"")
             );
         }
         if structure.kind == ProtocolKind::MultiLeader
             && matches!(operation, ClientOperation::Write(..))
             && node != leader
         {
-            return Err(at.refuse(format_args!("a leader, such as {}", name(leader))));
+            return Err(input.refuse(format_args!("a leader, such as {}", name(leader))));
         }
     }
-    let Some(at) = ask else { return Ok(()) };
+    let Some(input) = ask else { return Ok(()) };
     let ClientOperation::Read(keys) = operation else {
-        return Err(at.refuse("only reads ask; a write can have via"));
+        return Err(input.refuse("only reads ask; a write can have via"));
     };
     if structure.kind != ProtocolKind::Leaderless && via.is_some() {
-        return Err(at.refuse("with a leader, one replica gets the read; either ask or via"));
+        return Err(input.refuse("with a leader, one replica gets the read; either ask or via"));
     }
     for key in keys.iter() {
         let copies: Vec<NodeId> = structure.copies_of(key).collect();
         if !route.ask.iter().all(|node| copies.contains(node)) {
             let copies: Vec<&str> = copies.into_iter().map(name).collect();
-            let (key, copies) = (scenario.names.key(key), listed(&copies));
-            return Err(at.refuse(format_args!("the copies of {key}: {copies}")));
+            let (key, copies) = (scenario.names.key(key), copies.join(", "));
+            return Err(input.refuse(format_args!("the copies of {key}: {copies}")));
         }
     }
     Ok(())
 }
 
-fn route(scenario: &Scenario, ask: Option<&At<'_>>, via: Option<&At<'_>>) -> Read<Route> {
+fn route(
+    scenario: &Scenario,
+    ask: Option<&Input<'_>>,
+    via: Option<&Input<'_>>,
+) -> ReadResult<Route> {
     let structure = &scenario.structure;
-    let replica = |at: &At<'_>| {
-        let names = scenario.names.nodes.iter().map(|name| bare(name));
-        at.one_of(&names.zip(structure.replicas()).collect::<Vec<_>>())
+    let replica = |input: &Input<'_>| {
+        let names = scenario
+            .names
+            .nodes
+            .iter()
+            .map(|name| without_isolates(name));
+        input.one_of(&names.zip(structure.replicas()).collect::<Vec<_>>())
     };
     let mut route = Route {
         via: via.map(replica).transpose()?,
@@ -201,10 +216,10 @@ fn route(scenario: &Scenario, ask: Option<&At<'_>>, via: Option<&At<'_>>) -> Rea
         ProtocolKind::Leaderless => ask.list(1..=usize::from(structure.nodes), "replicas")?,
         _ => ask.list(1..=1, "replica")?,
     };
-    for at in list {
-        let node = replica(&at)?;
+    for input in list {
+        let node = replica(&input)?;
         if route.ask.contains(&node) {
-            return Err(at.refuse("it is in the list already; each replica once"));
+            return Err(input.refuse("it is in the list already; each replica once"));
         }
         route.ask.push(node);
     }

@@ -1,4 +1,5 @@
-//! What a declaration says for others than the reader: the reference, the knob, and the draw in the swarm.
+//! The parts of a field's declaration that validation does not use: its row in the reference manual, its UI control ("knob"), and
+//! the values that the randomised tests (the "swarm") draw for it.
 
 use super::Field;
 
@@ -8,27 +9,27 @@ use super::Field;
 pub struct FieldDoc {
     /// The field.
     pub field: &'static Field,
-    /// What it means, in Markdown.
+    /// The description, in Markdown.
     pub meaning: &'static str,
-    /// Its default in words. Empty if [`Field::default`] says it.
+    /// The default as text. Empty if [`Field::default`] has it.
     pub default: &'static str,
 }
 
-/// The knob of a setting.
+/// The UI control of a setting.
 #[derive(Clone, Copy, Debug)]
 #[non_exhaustive]
 pub struct KnobSpec {
-    /// Its id in the page, which no other knob has.
+    /// A unique id in the page.
     pub id: &'static str,
-    /// Its name for visitors.
+    /// The label that visitors see.
     pub label: &'static str,
-    /// What visitors use.
+    /// The kind of widget.
     pub control: Control,
-    /// A remark about it; may be empty.
+    /// An explanation; may be empty.
     pub note: &'static str,
-    /// How a place of a slider is written, with `{}` for the amount.
+    /// The template for a slider's value, with `{}` for the amount.
     pub written: &'static str,
-    /// If this is not empty, the slider's place 0 has these words, and turns the setting off.
+    /// If not empty, the slider's value 0 has this label, and turns the setting off.
     pub off: &'static str,
 }
 
@@ -36,13 +37,13 @@ pub struct KnobSpec {
 #[derive(Clone, Copy, Debug)]
 #[non_exhaustive]
 pub enum Control {
-    /// A slider with these places, in [steps](Field::steps).
+    /// A slider with these stops, in [steps](Field::steps).
     Slider(&'static [u64]),
-    /// A choice. Each option has its name in files, its label, and what it means.
+    /// A choice. Each option is `(name in files, label, description)`.
     Options(&'static [(&'static str, &'static str, &'static str)]),
     /// On or off.
     Switch,
-    /// The page has code of its own for it.
+    /// The web app has a hand-written control.
     Custom,
     /// There is no knob. The note says why.
     Absent,
@@ -57,9 +58,9 @@ pub(super) const fn no_knob(why: &'static str) -> KnobSpec {
 pub(super) const fn slider(
     id: &'static str,
     label: &'static str,
-    places: &'static [u64],
+    stops: &'static [u64],
 ) -> KnobSpec {
-    knob(id, label, Control::Slider(places))
+    knob(id, label, Control::Slider(stops))
 }
 
 pub(super) const fn pick(
@@ -90,8 +91,11 @@ impl KnobSpec {
         KnobSpec { note, ..self }
     }
 
-    pub(super) const fn written(self, written: &'static str) -> Self {
-        KnobSpec { written, ..self }
+    pub(super) const fn template(self, template: &'static str) -> Self {
+        KnobSpec {
+            written: template,
+            ..self
+        }
     }
 
     pub(super) const fn off(self, off: &'static str) -> Self {
@@ -99,11 +103,11 @@ impl KnobSpec {
     }
 }
 
-/// How the swarm draws a setting.
+/// How the swarm picks a value for a setting.
 #[derive(Clone, Copy, Debug)]
 #[non_exhaustive]
 pub struct SwarmDraw {
-    /// In this percentage of scenarios. The others leave it out.
+    /// The percentage of scenarios that have the setting. The others leave it out.
     pub percent: u8,
     /// The values, all equally likely.
     pub values: DrawnValues,

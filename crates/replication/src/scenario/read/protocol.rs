@@ -1,15 +1,15 @@
-//! Reads the field `protocol`: the rules across its fields, and what becomes of each.
+//! Reads the field `protocol` into [`Structure`] and [`Settings`], and checks the rules that span several of its fields.
 
 use serde_json::Value as Json;
 
 use super::places::{self, Regions};
-use super::reader::{At, Object, Read, listed};
-use super::{declared, delays, pins, reads, systems};
+use super::reader::{Input, Object};
+use super::{declared, delays, reads, systems};
 use crate::primitives::delay::Delay;
 use crate::primitives::ids::{NodeId, RegionId};
-use crate::scenario::fields::{self, KIND};
+use crate::scenario::error::ReadResult;
+use crate::scenario::fields::{self, KIND, named_quorum};
 use crate::scenario::limits;
-use crate::scenario::presets::named_quorum;
 use crate::scenario::{
     Ack, AckWhen, Conflicts, Fencing, LeaderReads, MemberWait, NetworkSettings, NodeList, Options,
     Promotion, ProtocolKind, QuorumScope, ReadPolicy, Settings, Structure, Token, Topology,
@@ -25,15 +25,14 @@ pub(crate) fn read(
     root: &Object<'_>,
     regions: &Regions,
     network: NetworkSettings,
-) -> Read<(Structure, Settings)> {
-    let kind = check(document, root, regions)?;
-    let nodes = match (
-        fields::NODES.place(document),
-        regions.by_replica.len() as u64,
-    ) {
-        (Some(at), 0) => at.whole(limits::NODES)?,
-        (Some(at), sum) => at.whole_of(sum..=sum, " (the nodes of the regions)")?,
-        (None, 0) => fields::NODES.usual.into(),
+) -> ReadResult<(Structure, Settings)> {
+    let kind = check_fields(document, root, regions)?;
+    // 0 if the scenario has no regions.
+    let nodes_in_regions = regions.by_replica.len() as u64;
+    let nodes = match (fields::NODES.input(document), nodes_in_regions) {
+        (Some(input), 0) => input.uint(limits::NODES)?,
+        (Some(input), sum) => input.uint_with_hint(sum..=sum, " (the nodes of the regions)")?,
+        (None, 0) => fields::NODES.default_value.into(),
         (None, sum) => sum,
     } as u8;
     let promotion = if fields::CHAIN.get(document) {
@@ -66,13 +65,13 @@ pub(crate) fn read(
         #[cfg(test)]
         defect: None,
     };
-    // If there are several managers, each is in the next region.
-    let RegionId(first) = match fields::MANAGER_REGION.place(document) {
-        Some(at) => places::region(&at, &regions.names)?,
+    // The proxy or the managers follow the replicas. If there are several managers, each is in the next region.
+    let RegionId(first) = match fields::MANAGER_REGION.input(document) {
+        Some(input) => places::region(&input, &regions.names)?,
         None => RegionId(0),
     };
-    for (number, _) in (0..).zip(structure.extras()) {
-        let region = (first + number) % structure.regions;
+    for (offset, _) in (0..).zip(structure.extras()) {
+        let region = (first + offset) % structure.regions;
         structure.region_by_node.push(RegionId(region));
     }
     let mut settings = Settings {
@@ -89,7 +88,7 @@ pub(crate) fn read(
         snapshot_us: fields::SNAPSHOT_MS.get(document),
         stream: fields::STREAM.get(document),
         upgraded: 0,
-        disk: disk(document, &network),
+        disk: disk_delay(document, &network),
         flush_us: fields::FLUSH_MS.get(document),
         w: 1,
         r: 1,
@@ -114,9 +113,9 @@ pub(crate) fn read(
         rates: Vec::new(),
         options: Options::of(document),
     };
-    heartbeat(document, &mut settings)?;
-    if let Some(at) = fields::SYSTEM.place(document) {
-        systems::named(&at)?;
+    check_heartbeat(document, &mut settings)?;
+    if let Some(input) = fields::SYSTEM.input(document) {
+        systems::named(&input)?;
     }
     match kind {
         ProtocolKind::SingleLeader => single_leader(document, nodes, &mut settings)?,
@@ -124,65 +123,65 @@ pub(crate) fn read(
         ProtocolKind::Leaderless => leaderless(document, &structure, &mut settings)?,
     }
     if fields::CLIENT_TIMEOUT_MS.written(document).is_none() {
-        settings.client_timeout_us = usual_client_timeout_us(&settings);
+        settings.client_timeout_us = default_client_timeout_us(&settings);
     }
-    if let Some(at) = fields::NOT_APPLYING.place(document) {
+    if let Some(input) = fields::NOT_APPLYING.input(document) {
         let names = places::node_names(document, &structure, &regions.names);
-        let stopped = listed_nodes(&at, &names[..usize::from(nodes)], 0)?;
+        let stopped = listed_nodes(&input, &names[..usize::from(nodes)], 0)?;
         if structure.has_one_log() {
-            settings.options.not_applying = stopped.iter().fold(0, |all, node| all | node.bit());
+            settings.options.not_applying = stopped.iter().fold(0, |bits, node| bits | node.bit());
         }
     }
     Ok((structure, settings))
 }
 
 /// Checks each field by itself, and returns the kind. If the kind does not have a field, the error says which does.
-fn check(document: &Json, root: &Object<'_>, regions: &Regions) -> Read<ProtocolKind> {
-    let at = root.at("protocol");
-    let protocol = at.any_object("an object with kind, nodes and what the kind has")?;
-    let all = declared::inside(&at.pointer);
+fn check_fields(document: &Json, root: &Object<'_>, regions: &Regions) -> ReadResult<ProtocolKind> {
+    let input = root.field("protocol");
+    let protocol = input.any_object("an object with kind, nodes and what the kind has")?;
+    let all_fields = declared::fields_of(&input.pointer);
     declared::check_fields(&protocol, &[KIND.field])?;
     let kind = KIND.get(document);
-    let mut own = all.clone();
-    own.retain(|field| field.names_kind(kind));
-    protocol.only(&declared::names(&own), |name| {
-        let field = all.iter().find(|field| field.name() == name)?;
+    let mut fields_of_kind = all_fields.clone();
+    fields_of_kind.retain(|field| field.has_kind_bit(kind));
+    protocol.allow_only(&declared::names(&fields_of_kind), |name| {
+        let field = all_fields.iter().find(|field| field.name() == name)?;
         let kinds = KIND.choices().iter().enumerate();
-        let others = kinds.filter(|(bit, _)| field.kinds & 1 << bit != 0);
-        let others: Vec<&str> = others.map(|(_, name)| *name).collect();
-        let s = if others.len() > 1 { "s" } else { "" };
+        let owners = kinds.filter(|(bit, _)| field.kinds & 1 << bit != 0);
+        let owners: Vec<&str> = owners.map(|(_, name)| *name).collect();
+        let s = if owners.len() > 1 { "s" } else { "" };
         Some(format!(
             "here: it belongs to the kind{s} {}",
-            listed(&others)
+            owners.join(", ")
         ))
     })?;
     if kind == ProtocolKind::MultiLeader && regions.names.len() < 2 {
         let most = limits::REGIONS.end();
-        return Err(root.at("regions").refuse(format_args!(
+        return Err(root.field("regions").refuse(format_args!(
             "2 to {most} regions, since multi_leader has a leader in each"
         )));
     }
-    declared::check_fields(&protocol, &own)?;
+    declared::check_fields(&protocol, &fields_of_kind)?;
     Ok(kind)
 }
 
-fn disk(document: &Json, network: &NetworkSettings) -> Delay {
+fn disk_delay(document: &Json, network: &NetworkSettings) -> Delay {
     let jitter = fields::DISK_JITTER.given(document);
     // The legs of a measured system include the time of its disks.
     let is_measured = fields::LEGS.written(document).is_some_and(Json::is_string);
-    let usual_ms = if is_measured && jitter.is_none() {
+    let default_ms = if is_measured && jitter.is_none() {
         0.0
     } else {
-        fields::DISK_MS.usual
+        fields::DISK_MS.default_value
     };
     Delay::LogNormal {
-        median_ms: fields::DISK_MS.given(document).unwrap_or(usual_ms),
+        median_ms: fields::DISK_MS.given(document).unwrap_or(default_ms),
         p99_over_p50: jitter.unwrap_or(network.client_jitter()),
     }
 }
 
-/// Clients outwait what is routine in their system, unless the scenario gives them a timeout.
-fn usual_client_timeout_us(settings: &Settings) -> u64 {
+/// Returns the timeout for a scenario that gives none: long enough to outlast the waits that are routine in its system.
+fn default_client_timeout_us(settings: &Settings) -> u64 {
     /// MongoDB's `serverSelectionTimeoutMS`.
     const SERVER_SELECTION_US: u64 = 30_000_000;
     if settings.options.driver_retries {
@@ -196,8 +195,8 @@ fn usual_client_timeout_us(settings: &Settings) -> u64 {
     }
 }
 
-/// Checks that a heartbeat comes within each timeout.
-fn heartbeat(document: &Json, settings: &mut Settings) -> Read<()> {
+/// Checks that a heartbeat comes within each failure timeout. With `long_timeouts`, shortens the heartbeat instead of failing.
+fn check_heartbeat(document: &Json, settings: &mut Settings) -> ReadResult<()> {
     let heartbeat_ms = settings.heartbeat_us / 1000;
     let timeout_ms = settings.failure_timeout_us / 1000;
     if heartbeat_ms < timeout_ms {
@@ -208,8 +207,8 @@ fn heartbeat(document: &Json, settings: &mut Settings) -> Read<()> {
         return Ok(());
     }
     // If only the heartbeat is given, the error is about that one.
-    Err(match fields::FAILURE_TIMEOUT_MS.place(document) {
-        Some(at) => at.refuse(format_args!(
+    Err(match fields::FAILURE_TIMEOUT_MS.input(document) {
+        Some(input) => input.refuse(format_args!(
             "more than heartbeat_ms, which is {heartbeat_ms}"
         )),
         None => fields::HEARTBEAT_MS.refuse(
@@ -219,7 +218,7 @@ fn heartbeat(document: &Json, settings: &mut Settings) -> Read<()> {
     })
 }
 
-fn single_leader(document: &Json, nodes: u8, settings: &mut Settings) -> Read<()> {
+fn single_leader(document: &Json, nodes: u8, settings: &mut Settings) -> ReadResult<()> {
     settings.ack = if fields::CHAIN.get(document) {
         Ack::Sync
     } else {
@@ -230,34 +229,39 @@ fn single_leader(document: &Json, nodes: u8, settings: &mut Settings) -> Read<()
         _ => Visible::OnAck,
     });
     settings.fencing = fencing(document, settings.heartbeat_us)?;
-    if let Some(at) = fields::UPGRADED.place(document) {
-        for node in replicas(document, &at, nodes, 0)? {
+    if let Some(input) = fields::UPGRADED.input(document) {
+        for node in replicas(document, &input, nodes, 0)? {
             settings.upgraded |= node.bit();
         }
     }
     Ok(())
 }
 
-/// Reads a list of at least `least` replicas, in a system with one leader and `nodes` replicas.
-fn replicas(document: &Json, at: &At<'_>, nodes: u8, least: usize) -> Read<Vec<NodeId>> {
+/// Reads a list of at least `min_count` replicas, in a system with one leader and `nodes` replicas.
+fn replicas(
+    document: &Json,
+    input: &Input<'_>,
+    nodes: u8,
+    min_count: usize,
+) -> ReadResult<Vec<NodeId>> {
     let name = |node| match node {
         0 => "L".to_owned(),
         follower => format!("F{follower}"),
     };
     let mut names: Vec<String> = (0..nodes).map(name).collect();
-    pins::rename(document, &mut names);
-    listed_nodes(at, &names, least)
+    places::apply_custom_names(document, &mut names);
+    listed_nodes(input, &names, min_count)
 }
 
-/// Reads a list of at least `least` of these names.
-fn listed_nodes(at: &At<'_>, names: &[String], least: usize) -> Read<Vec<NodeId>> {
+/// Reads a list of at least `min_count` distinct nodes among `names`.
+fn listed_nodes(input: &Input<'_>, names: &[String], min_count: usize) -> ReadResult<Vec<NodeId>> {
     let choices = names.iter().map(String::as_str).zip((0..).map(NodeId));
     let choices: Vec<(&str, NodeId)> = choices.collect();
     let mut list = Vec::new();
-    for at in at.list(least..=names.len(), "nodes")? {
-        let node = at.one_of(&choices)?;
+    for input in input.list(min_count..=names.len(), "nodes")? {
+        let node = input.one_of(&choices)?;
         if list.contains(&node) {
-            return Err(at.refuse("it is in the list already; each node once"));
+            return Err(input.refuse("it is in the list already; each node once"));
         }
         list.push(node);
     }
@@ -265,16 +269,16 @@ fn listed_nodes(at: &At<'_>, names: &[String], least: usize) -> Read<Vec<NodeId>
 }
 
 /// Reads leases: an object, or `true` for the usual ones and `false` for none.
-fn fencing(document: &Json, heartbeat_us: u64) -> Read<Option<Fencing>> {
-    let Some(at) = fields::FENCING.place(document) else {
+fn fencing(document: &Json, heartbeat_us: u64) -> ReadResult<Option<Fencing>> {
+    let Some(input) = fields::FENCING.input(document) else {
         return Ok(None);
     };
     let usual = Fencing::usual(heartbeat_us);
-    if let Some(on) = at.json().and_then(Json::as_bool) {
-        return Ok(on.then_some(usual));
+    if let Some(is_on) = input.json().and_then(Json::as_bool) {
+        return Ok(is_on.then_some(usual));
     }
-    at.any_object("true, false, or an object with lease_ms, clock_error_ms")?;
-    declared::check_object(Some(at))?;
+    input.any_object("true, false, or an object with lease_ms, clock_error_ms")?;
+    declared::check_object(Some(input))?;
     Ok(Some(Fencing {
         lease_us: fields::LEASE_MS.given(document).unwrap_or(usual.lease_us),
         clock_error_us: fields::CLOCK_ERROR_MS.get(document),
@@ -283,7 +287,7 @@ fn fencing(document: &Json, heartbeat_us: u64) -> Read<Option<Fencing>> {
 
 /// Reads the acknowledgement rule. Fields of other modes may be there too, so that a knob can change the mode and
 /// change it back.
-fn ack(document: &Json, nodes: u8) -> Read<Ack> {
+fn ack(document: &Json, nodes: u8) -> ReadResult<Ack> {
     let mode = fields::ACK_MODE.get(document);
     let [is_semi_sync, has_standbys, is_in_sync] =
         ["semi_sync", "standbys", "in_sync"].map(|name| mode == name);
@@ -292,44 +296,47 @@ fn ack(document: &Json, nodes: u8) -> Read<Ack> {
         let allowed = "with 1 node there is no follower to wait for; async, sync, quorum, in_sync";
         return Err(fields::ACK_MODE.refuse(document, &allowed));
     }
-    let count = |field: &fields::Field, (most, why)| {
-        let count = field.count(document, most, why);
+    // A field of the chosen mode must fit this cluster. A field of another mode only has to fit the largest one.
+    let read_count = |field: &fields::Field, (max, hint)| {
+        let count = field.count(document, max, hint);
         count.map(|count| count.unwrap_or(1))
     };
-    let k = if is_semi_sync {
+    let k_limit = if is_semi_sync {
         (followers, " (the followers)")
     } else {
         (NODES_MAX - 1, "")
     };
-    let k = count(&fields::ACK_K, k)?;
-    let min = if is_in_sync {
+    let k = read_count(&fields::ACK_K, k_limit)?;
+    let min_limit = if is_in_sync {
         (nodes, " (the replicas)")
     } else {
         (NODES_MAX, "")
     };
-    let min = count(&fields::ACK_MIN, min)?;
-    let known = if has_standbys { nodes } else { NODES_MAX };
-    let list: NodeList = match fields::ACK_OF.place(document) {
-        Some(at) => replicas(document, &at, known, 1)?.into_iter().collect(),
+    let min = read_count(&fields::ACK_MIN, min_limit)?;
+    let node_count = if has_standbys { nodes } else { NODES_MAX };
+    let list: NodeList = match fields::ACK_OF.input(document) {
+        Some(input) => replicas(document, &input, node_count, 1)?
+            .into_iter()
+            .collect(),
         // This is PostgreSQL's `*`: all replicas, but a leader never waits for itself.
-        None => (0..known).map(NodeId).collect(),
+        None => (0..node_count).map(NodeId).collect(),
     };
     let first = fields::ACK_ANY.written(document).is_none();
     if !first && fields::ACK_FIRST.written(document).is_some() {
         return Err(fields::ACK_ANY.refuse(document, &"beside first: only one of the two"));
     }
-    let listed = followers.min(list.iter().count() as u8);
-    let standbys = if has_standbys {
-        (listed, " (the list, without a leader)")
+    let listed_followers = followers.min(list.iter().count() as u8);
+    let count_limit = if has_standbys {
+        (listed_followers, " (the list, without a leader)")
     } else {
         (NODES_MAX - 1, "")
     };
-    let counted = if first {
+    let count_field = if first {
         fields::ACK_FIRST
     } else {
         fields::ACK_ANY
     };
-    let count = count(&counted, standbys)?;
+    let count = read_count(&count_field, count_limit)?;
     let timeout_us = fields::ACK_TIMEOUT_MS.get(document);
     Ok(match mode {
         _ if is_semi_sync => Ack::SemiSync { k, timeout_us },
@@ -355,27 +362,27 @@ fn multi_leader(structure: &mut Structure, settings: &mut Settings) {
         structure.topology = Topology::AllToAll;
         (settings.ack, settings.visible) = (Ack::Quorum, Visible::OnCommit);
         // An election has to end before the next one begins.
-        let far_us = settings.network.distances_us.iter().max().unwrap_or(&0);
-        let near_us = settings.network.peer.seldom_more_us().min(1_000_000);
-        settings.failure_timeout_us += 4 * (far_us + near_us);
+        let max_distance_us = settings.network.distances_us.iter().max().unwrap_or(&0);
+        let peer_delay_us = settings.network.peer.seldom_more_us().min(1_000_000);
+        settings.failure_timeout_us += 4 * (max_distance_us + peer_delay_us);
     }
 }
 
-fn leaderless(document: &Json, structure: &Structure, settings: &mut Settings) -> Read<()> {
+fn leaderless(document: &Json, structure: &Structure, settings: &mut Settings) -> ReadResult<()> {
     let copies = structure.copies;
     for (field, scope, size) in [
         (&fields::W, settings.write_quorum, &mut settings.w),
         (&fields::R, settings.read_quorum, &mut settings.r),
     ] {
         // A quorum of the own region counts that region's share of the copies.
-        let among = if scope == QuorumScope::OwnRegion {
+        let eligible = if scope == QuorumScope::OwnRegion {
             (copies / structure.regions).max(1)
         } else {
             copies
         };
         *size = match field
             .written(document)
-            .and_then(|name| named_quorum(name, among.into()))
+            .and_then(|name| named_quorum(name, eligible.into()))
         {
             Some(named) => named as u8,
             None => field
@@ -387,8 +394,8 @@ fn leaderless(document: &Json, structure: &Structure, settings: &mut Settings) -
         let allowed = "every node holds a copy, so that nobody is left to stand in; strict";
         return Err(fields::SLOPPY.refuse(document, &allowed));
     }
-    match fields::LEGS.place(document) {
-        Some(at) => delays::legs(&at, &mut settings.network),
+    match fields::LEGS.input(document) {
+        Some(input) => delays::legs(&input, &mut settings.network),
         None => Ok(()),
     }
 }
