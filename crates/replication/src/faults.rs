@@ -1,4 +1,4 @@
-//! Network faults: links that are cut, and links that are slow.
+//! Network faults: links that are cut, and links that are slow. A link goes one way, between two places (nodes or clients).
 //!
 //! A message is lost if its link is cut when it is sent. A message that is already on the wire still arrives,
 //! unless somebody drops it.
@@ -18,38 +18,37 @@ pub struct Faults {
 }
 
 impl Faults {
-    /// From now on, no message that is sent from `from` to `to` arrives.
+    /// Cuts all links from `from` to `to`.
     pub(crate) fn cut(&mut self, from: Places, to: Places) {
-        for place in from.iter() {
-            let cut = self.cut.or_insert(place, Places::default());
+        for sender in from.iter() {
+            let cut = self.cut.or_insert(sender, Places::default());
             cut.nodes |= to.nodes;
             cut.clients |= to.clients;
         }
     }
 
-    /// From now on, messages from `from` to `to` take `by_us` longer; 0 restores the usual speed.
+    /// Makes messages from `from` to `to` take `by_us` longer; 0 restores the usual speed.
     pub fn slow(&mut self, from: Places, to: Places, by_us: u64) {
         for link in from
             .iter()
             .flat_map(|from| to.iter().map(move |to| (from, to)))
         {
-            match by_us {
-                0 => {
-                    self.slow.remove(link);
-                }
-                by_us => self.slow.insert(link, by_us),
+            if by_us == 0 {
+                self.slow.remove(link);
+            } else {
+                self.slow.insert(link, by_us);
             }
         }
     }
 
-    /// Links from `from` to `to` work again, at their usual speed.
+    /// Repairs all links from `from` to `to`, and restores their usual speed.
     pub(crate) fn heal(&mut self, from: Places, to: Places) {
-        for place in from.iter() {
-            if let Some(cut) = self.cut.get_mut(place) {
+        for sender in from.iter() {
+            if let Some(cut) = self.cut.get_mut(sender) {
                 cut.nodes &= !to.nodes;
                 cut.clients &= !to.clients;
                 if cut.is_empty() {
-                    self.cut.remove(place);
+                    self.cut.remove(sender);
                 }
             }
         }
@@ -129,11 +128,11 @@ pub fn everywhere(nodes: usize, clients: usize) -> Places {
         .collect()
 }
 
-/// All places of `all` that are not in `these`.
-pub fn others(all: Places, these: Places) -> Places {
+/// All places of `all` that are not in `excluded`.
+pub fn others(all: Places, excluded: Places) -> Places {
     Places {
-        nodes: all.nodes & !these.nodes,
-        clients: all.clients & !these.clients,
+        nodes: all.nodes & !excluded.nodes,
+        clients: all.clients & !excluded.clients,
     }
 }
 

@@ -1,7 +1,8 @@
-//! What a scenario's settings guarantee under the faults of its script, whatever the seed.
+//! Static analysis: which promises a scenario's settings guarantee under the faults of its script, whatever the seed.
 //!
-//! These are sufficient conditions: where none applies, nothing is claimed. Delays have no upper bound, so a timeout
-//! counts as never firing only if it is several times longer than a rare delay. The swarm tests each claim against runs.
+//! These are sufficient conditions: where none applies, nothing is claimed. Delays have no upper bound, so a timeout counts as
+//! never firing only if it is several times longer than a *rare* delay, the 99.9th percentile. The `swarm` tool tests each claim
+//! against runs.
 
 use crate::primitives::ids::{Change, ClientId, NodeId, Place, Value};
 use crate::promise::Promise;
@@ -15,48 +16,50 @@ use crate::scenario::{
 use crate::warning::beyond_the_model;
 
 /// How many times longer than a rare delay a timeout must be.
-const MARGIN: u64 = 3;
+const TIMEOUT_MARGIN: u64 = 3;
 
 /// Whether no run of the scenario breaks a promise for this client.
 pub fn is_guaranteed(scenario: &Scenario, promise: Promise, client: ClientId) -> bool {
     let is_kept =
-        Premises::of(scenario, client).is_some_and(|premises| match scenario.structure.kind {
-            ProtocolKind::SingleLeader => premises.with_one_leader(promise),
-            ProtocolKind::MultiLeader => premises.with_many_leaders(promise),
-            ProtocolKind::Leaderless => premises.without_leader(promise),
+        Premises::new(scenario, client).is_some_and(|premises| match scenario.structure.kind {
+            ProtocolKind::SingleLeader => premises.holds_with_one_leader(promise),
+            ProtocolKind::MultiLeader => premises.holds_with_many_leaders(promise),
+            ProtocolKind::Leaderless => premises.holds_without_leader(promise),
         });
     is_kept
         && survives_handovers(scenario, promise, client)
         && !beyond_the_model(scenario).contains(&promise)
 }
 
-/// Whether no read of this client is stale: none misses a write that anybody heard "done" for before it began.
+/// Whether no read of this client is stale: none misses a write that was acknowledged to anybody before the read began.
 pub fn is_never_stale(scenario: &Scenario, client: ClientId) -> bool {
-    Premises::of(scenario, client).is_some_and(|premises| match scenario.structure.kind {
-        ProtocolKind::SingleLeader => premises.reads_show_all_done(),
+    Premises::new(scenario, client).is_some_and(|premises| match scenario.structure.kind {
+        ProtocolKind::SingleLeader => premises.reads_show_acked_writes(),
         ProtocolKind::MultiLeader => false,
-        // The overlap that finds its own writes finds everybody's.
-        ProtocolKind::Leaderless => premises.without_leader(Promise::ReadYourWrites),
+        // Quorums that overlap enough for a client's own writes do so for everybody's.
+        ProtocolKind::Leaderless => premises.holds_without_leader(Promise::ReadYourWrites),
     })
 }
 
-/// In a hand-over, one client tells another what it has done. That adds nothing to the session of a client who is never told
-/// anything. It does order their writes, and a single leader's log keeps that order.
+/// Whether a promise that holds without handovers still holds with the scenario's.
+///
+/// In a handover, one client tells another what it has done. That adds nothing to the session of a client that receives none.
+/// It does order their writes, and a single leader's log keeps that order.
 fn survives_handovers(scenario: &Scenario, promise: Promise, client: ClientId) -> bool {
-    let mut told = scenario
+    let mut receiving_steps = scenario
         .step_ops()
         .filter(|op| scenario.handover(*op).is_some());
-    let is_about_own_reads = match promise {
+    let holds_unless_receiver = match promise {
         // Which disks have a write does not depend on who knows of it.
         Promise::NoAckedWriteLost => return true,
         Promise::ReadYourWrites | Promise::MonotonicReads => true,
         Promise::ConsistentPrefix => scenario.structure.kind == ProtocolKind::SingleLeader,
         _ => false,
     };
-    told.all(|op| is_about_own_reads && op.client != client)
+    receiving_steps.all(|op| holds_unless_receiver && op.client != client)
 }
 
-/// How many replicas have every acknowledged write while nothing fails. That is W, unless a leader may tire of waiting.
+/// How many replicas have every acknowledged write while nothing fails. That is W, unless the leader's wait for followers may time out.
 pub fn least_copies(scenario: &Scenario) -> u8 {
     let (settings, w) = (&scenario.settings, write_quorum(scenario));
     let (network, lag) = (&settings.network, &settings.network.lag);
@@ -71,23 +74,23 @@ pub fn least_copies(scenario: &Scenario) -> u8 {
         .map(|delay| delay.seldom_more_us())
         .sum::<u64>()
         + settings.apply_us
-        + round_trip_us(scenario);
+        + slow_round_trip_us(scenario);
     // A follower of another version may be unable to read the log, and one that does not apply never confirms that.
     let may_stall = settings.upgraded != 0
         || settings.ack_when == AckWhen::Applied && scenario.settings.options.not_applying != 0;
     let is_steady =
         network.loss_ppm == 0 && lag.spikes.is_none() && lag.writes_per_s.is_none() && !may_stall;
-    let held_up_us = scenario.document["deliveries"]
+    let fixed_arrivals_us = scenario.document["deliveries"]
         .as_array()
         .into_iter()
         .flatten()
         .map(|pinned| pinned["at_ms"].as_u64().map_or(u64::MAX, |ms| ms * 1000));
-    let needed_us = held_up_us.fold(MARGIN * slow_us, u64::max);
-    let is_patient =
-        |timeout_us| is_steady && timeout_us > needed_us && has_steady_heartbeats(scenario);
+    let ack_delay_us = fixed_arrivals_us.fold(TIMEOUT_MARGIN * slow_us, u64::max);
+    let never_fires =
+        |timeout_us| is_steady && timeout_us > ack_delay_us && has_steady_heartbeats(scenario);
     match (scenario.structure.kind, settings.ack) {
         (ProtocolKind::SingleLeader, Ack::SemiSync { timeout_us, .. })
-            if !is_patient(timeout_us) =>
+            if !never_fires(timeout_us) =>
         {
             1
         }
@@ -96,7 +99,7 @@ pub fn least_copies(scenario: &Scenario) -> u8 {
             Ack::InSync {
                 timeout_us, min, ..
             },
-        ) if !is_patient(timeout_us) => w.min(min),
+        ) if !never_fires(timeout_us) => w.min(min),
         // A member that seems silent is left out.
         (ProtocolKind::SingleLeader, Ack::Quorum) | (ProtocolKind::MultiLeader, _) => {
             w.min(scenario.structure.majority() as u8)
@@ -105,16 +108,15 @@ pub fn least_copies(scenario: &Scenario) -> u8 {
     }
 }
 
-/// A scenario whose only faults are cuts and crashes for good, as one client uses it.
+/// The facts from which one client's guarantees follow. They exist only for a scenario whose faults are cuts and permanent crashes.
 struct Premises<'a> {
     scenario: &'a Scenario,
     settings: &'a Settings,
     structure: &'a Structure,
     client: ClientId,
-    /// Where its reads go.
+    /// Where the client's reads go.
     reads: ReadPolicy,
-    /// Whether it ever writes.
-    writes: bool,
+    client_writes: bool,
     /// Whether anybody ever deletes. Otherwise no tombstone can expire.
     has_deletes: bool,
     crashed: Vec<Target>,
@@ -122,7 +124,8 @@ struct Premises<'a> {
 }
 
 impl<'a> Premises<'a> {
-    fn of(scenario: &'a Scenario, client: ClientId) -> Option<Self> {
+    /// `None` if the scenario has other faults, or features that the conditions don't cover.
+    fn new(scenario: &'a Scenario, client: ClientId) -> Option<Self> {
         let (settings, options) = (&scenario.settings, &scenario.settings.options);
         let (mut crashed, mut has_cuts) = (Vec::new(), false);
         let steps = |client| {
@@ -148,7 +151,7 @@ impl<'a> Premises<'a> {
         let is_leaderless = scenario.structure.kind == ProtocolKind::Leaderless;
         let route_is_quorum =
             is_pinned && is_leaderless && fields::R.written(&scenario.document).is_none();
-        let is_plain = !scenario.is_chain()
+        let is_supported = !scenario.is_chain()
             && acts.iter().all(|(_, act)| act.quorum.is_none())
             && !scenario
                 .client_ids()
@@ -159,7 +162,7 @@ impl<'a> Premises<'a> {
             && options.winner != Winner::LastToArrive
             && !options.last_to_arrive;
 
-        is_plain.then(|| Premises {
+        is_supported.then(|| Premises {
             scenario,
             settings,
             structure: &scenario.structure,
@@ -169,9 +172,9 @@ impl<'a> Premises<'a> {
             } else {
                 settings.reads
             },
-            writes: is_random
-                || acts.iter().any(|(who, act)| {
-                    *who == client && matches!(act.deed, ClientOperation::Write(..))
+            client_writes: is_random
+                || acts.iter().any(|(writer, act)| {
+                    *writer == client && matches!(act.deed, ClientOperation::Write(..))
                 }),
             has_deletes: acts.iter().any(|(_, act)| {
                 matches!(
@@ -184,30 +187,34 @@ impl<'a> Premises<'a> {
         })
     }
 
-    fn with_one_leader(&self, promise: Promise) -> bool {
+    fn holds_with_one_leader(&self, promise: Promise) -> bool {
         let (settings, structure) = (self.settings, self.structure);
-        let (is_calm, leader_stays) = (self.is_calm(), self.leader_stays());
+        let (has_no_false_failover, leader_stays) =
+            (self.has_no_false_failover(), self.leader_stays());
         let has_token =
             matches!(self.reads, ReadPolicy::SessionToken { .. }) && settings.token == Token::Entry;
-        let asks_leader = self.reads == ReadPolicy::Leader;
+        let reads_from_leader = self.reads == ReadPolicy::Leader;
         match promise {
             Promise::ReadYourWrites => {
-                self.reads_show_all_done() || has_token && self.leader_shows_all_done()
+                self.reads_show_acked_writes() || has_token && self.leader_shows_acked_writes()
             }
             Promise::MonotonicReads => {
-                leader_stays && (asks_leader || has_token || self.keeps_its_replica())
+                leader_stays && (reads_from_leader || has_token || self.reads_from_one_replica())
             }
             // A read of two partitions is two requests, and a write can come between them.
             Promise::ConsistentPrefix => leader_stays && structure.partitions == 1,
             Promise::NoAckedWriteLost => {
-                leader_stays || is_calm && self.survives_failover() || self.survives_any_election()
+                leader_stays
+                    || has_no_false_failover && self.survives_failover()
+                    || self.survives_any_election()
             }
             Promise::NoSilentOverwrite => true,
             _ => false,
         }
     }
 
-    fn is_calm(&self) -> bool {
+    /// Whether a leader is replaced only if it crashes.
+    fn has_no_false_failover(&self) -> bool {
         !self.has_cuts && has_steady_heartbeats(self.scenario)
     }
 
@@ -215,11 +222,11 @@ impl<'a> Premises<'a> {
         let followers = 1..self.structure.nodes;
         let is_follower =
             |node: &Target| matches!(node, Target::Node(NodeId(id)) if followers.contains(id));
-        self.is_calm() && self.crashed.iter().all(is_follower)
+        self.has_no_false_failover() && self.crashed.iter().all(is_follower)
     }
 
     /// Whether the leader shows each write from the moment that it acknowledges it.
-    fn leader_shows_all_done(&self) -> bool {
+    fn leader_shows_acked_writes(&self) -> bool {
         let settings = self.settings;
         self.leader_stays()
             && (settings.visible != Visible::OnCommit || settings.ack == Ack::Quorum)
@@ -232,23 +239,24 @@ impl<'a> Premises<'a> {
             && self.survives_any_election()
     }
 
-    /// Whether each replica that the client may read does so.
-    fn reads_show_all_done(&self) -> bool {
-        self.reads == ReadPolicy::Leader && self.leader_shows_all_done()
+    /// Whether each replica that the client may read shows every acknowledged write.
+    fn reads_show_acked_writes(&self) -> bool {
+        self.reads == ReadPolicy::Leader && self.leader_shows_acked_writes()
             || self.reads == ReadPolicy::Leader && self.leader_confirms_reads()
-            || (self.is_calm() || self.settings.ack == Ack::Sync && self.survives_any_election())
-                && self.all_show_when_done()
+            || (self.has_no_false_failover()
+                || self.settings.ack == Ack::Sync && self.survives_any_election())
+                && self.all_replicas_show_acked_writes()
     }
 
     /// Whether every replica shows a write before the writer's next read can be there.
-    fn all_show_when_done(&self) -> bool {
+    fn all_replicas_show_acked_writes(&self) -> bool {
         let (settings, network) = (self.settings, &self.settings.network);
-        // The margin is large because this is about rare short delays: the ways of "done" and of the read.
-        let client_us = network.client.at(u64::MAX / 2);
+        // The margin is large, because the risk is a rare *short* delay, of the acknowledgement and of the next read.
+        let median_client_us = network.client.at(u64::MAX / 2);
         let applies_in_time = network.lag.spikes.is_none()
             && network.lag.unapplied.seldom_more_us() <= 1
-            && 20 * settings.apply_us <= client_us
-            && network.client.seldom_more_us() <= 10 * client_us;
+            && 20 * settings.apply_us <= median_client_us
+            && network.client.seldom_more_us() <= 10 * median_client_us;
         least_copies(self.scenario) == self.structure.nodes
             && (self.crashed.is_empty()
                 || settings.ack == Ack::Sync && self.settings.options.backlog == Backlog::Instant)
@@ -270,11 +278,11 @@ impl<'a> Premises<'a> {
             vote_wait_us(winner, structure, self.settings)
                 .is_some_and(|us| us <= vote_wait_max_us(self.settings))
         }) && self.settings.network.reorder_ppm == 0;
-        let is_found = structure.promotion == Promotion::Reachable
+        let next_leader_has_write = structure.promotion == Promotion::Reachable
             || hears_all_votes
             || w + structure.majority() > structure.nodes.into();
         self.crashed.len() <= tolerated
-            && is_found
+            && next_leader_has_write
             && self.settings.ack_when != AckWhen::Received
             && self.settings.options.backlog != Backlog::Discarded
     }
@@ -282,32 +290,32 @@ impl<'a> Premises<'a> {
     /// Whether every later leader has each acknowledged write, even if links are cut, and a running leader is replaced.
     ///
     /// A replica acknowledges nothing for an old leader once it has voted in a newer epoch. So each election that hears one of
-    /// the write's replicas finds it. A leader that tires of waiting, as in semi-sync, can be alone with a write.
+    /// the write's replicas finds it. A leader whose wait times out, as in semi-sync, can be alone with a write.
     fn survives_any_election(&self) -> bool {
         let (settings, structure) = (self.settings, self.structure);
         let w = usize::from(least_copies(self.scenario));
         let meets_every_majority = structure.promotion == Promotion::Majority
             && w + structure.majority() > structure.nodes.into();
-        let is_found = match settings.ack {
+        let next_leader_has_write = match settings.ack {
             Ack::Sync => true,
             Ack::Quorum | Ack::Standbys { .. } => meets_every_majority,
             _ => false,
         };
-        is_found
+        next_leader_has_write
             && self.crashed.len() < w
             && settings.ack_when != AckWhen::Received
             && settings.options.backlog != Backlog::Discarded
     }
 
-    fn with_many_leaders(&self, promise: Promise) -> bool {
+    fn holds_with_many_leaders(&self, promise: Promise) -> bool {
         let (structure, is_local) = (self.structure, self.settings.writes == WritePolicy::Local);
         // A value that was edited more often can win over a later one that the client has seen.
         let is_ordered =
             structure.conflicts != Conflicts::HighestVersion && !structure.has_one_log();
-        let asks_leader = self.reads == ReadPolicy::Leader && self.never_times_out();
+        let reads_from_leader = self.reads == ReadPolicy::Leader && self.never_times_out();
         match promise {
             Promise::ReadYourWrites | Promise::MonotonicReads => {
-                is_ordered && is_local && (asks_leader || self.keeps_its_replica())
+                is_ordered && is_local && (reads_from_leader || self.reads_from_one_replica())
             }
             Promise::ConsistentPrefix => {
                 is_ordered
@@ -327,7 +335,7 @@ impl<'a> Premises<'a> {
         }
     }
 
-    fn without_leader(&self, promise: Promise) -> bool {
+    fn holds_without_leader(&self, promise: Promise) -> bool {
         let (settings, n) = (self.settings, self.structure.copies);
         let is_strict =
             !settings.sloppy && !(self.has_deletes && settings.tombstone_expires_us.is_some());
@@ -355,7 +363,7 @@ impl<'a> Premises<'a> {
     }
 
     /// Whether all reads of the client go to one replica.
-    fn keeps_its_replica(&self) -> bool {
+    fn reads_from_one_replica(&self) -> bool {
         let (structure, network) = (self.structure, &self.settings.network);
         let region = structure.region_of(Place::Client(self.client));
         let is_near = |node: &NodeId| {
@@ -371,18 +379,18 @@ impl<'a> Premises<'a> {
                 || self.reads == ReadPolicy::Nearest && has_one_near)
     }
 
-    /// After a timeout, a client turns to another replica.
+    /// Whether the client's operations never time out. After a timeout, it would turn to another replica.
     fn never_times_out(&self) -> bool {
         let settings = self.settings;
         let slow_us = 2 * settings.network.client.seldom_more_us()
             + settings.disk.seldom_more_us()
-            + 2 * round_trip_us(self.scenario);
+            + 2 * slow_round_trip_us(self.scenario);
         self.crashed.is_empty()
             && !self.has_cuts
             && settings.network.loss_ppm == 0
-            && settings.client_timeout_us > MARGIN * slow_us
+            && settings.client_timeout_us > TIMEOUT_MARGIN * slow_us
             && settings.leader_reads == LeaderReads::Local
-            && (!self.writes || write_quorum(self.scenario) == 1)
+            && (!self.client_writes || write_quorum(self.scenario) == 1)
     }
 }
 
@@ -391,11 +399,11 @@ fn has_steady_heartbeats(scenario: &Scenario) -> bool {
     let settings = &scenario.settings;
     settings.network.loss_ppm == 0
         && settings.failure_timeout_us
-            > 2 * settings.heartbeat_us + MARGIN * round_trip_us(scenario)
+            > 2 * settings.heartbeat_us + TIMEOUT_MARGIN * slow_round_trip_us(scenario)
 }
 
 /// A rare round trip between the first replica and any other.
-fn round_trip_us(scenario: &Scenario) -> u64 {
+fn slow_round_trip_us(scenario: &Scenario) -> u64 {
     let network = &scenario.settings.network;
     let reordered_us = if network.reorder_ppm > 0 {
         network.reorder_us

@@ -34,16 +34,16 @@ pub struct History {
     pub left_out: Vec<KeyId>,
 }
 
-/// A write, as far as the trace tells of it.
+/// What the trace shows of a write.
 #[derive(Clone, Copy, Debug)]
 struct Write {
-    write: WriteId,
+    id: WriteId,
     key: KeyId,
-    /// Whether it sets its key to a value.
-    sets: bool,
+    /// Whether the write is a `Change::Set`.
+    is_set: bool,
     /// The value of its key after the write; `None` if nobody saw it.
     value: Option<Value>,
-    /// Its version, once a replica or a read showed it or a client was told.
+    /// The write's version, once a replica, a read or an acknowledgement has shown it.
     version: Option<Version>,
 }
 
@@ -52,42 +52,44 @@ struct Write {
 struct Operation {
     op: OpId,
     key: KeyId,
-    wrote: bool,
+    is_write: bool,
     /// The write that was made or seen; `None` if the key had never been written.
     write: Option<WriteId>,
-    invoked: u64,
-    returned: Option<u64>,
-    /// If it is one end of a hand-over: the operation that hands over. Then `key` and `write` mean nothing.
+    invoked_ns: u64,
+    returned_ns: Option<u64>,
+    /// If this is one end of a hand-over: the sender's operation. Then `key` and `write` mean nothing.
     handover: Option<OpId>,
 }
 
 /// The value that stands for each write in a history. No two writes to a key have the same one.
 pub struct Values<'a> {
     names: &'a Names,
-    told: RecordedOperations,
+    recorded: RecordedOperations,
     /// By key: whether its values alone tell its writes apart.
-    plain: Vec<bool>,
+    has_unique_values: Vec<bool>,
     /// By key: the value before its first write.
-    first: Vec<Value>,
+    initial: Vec<Value>,
     left_out: Vec<KeyId>,
 }
 
 impl<'a> Values<'a> {
     /// The values for these records, which must be the beginning of a run.
     pub fn of(scenario: &'a Scenario, records: &[Record]) -> Self {
-        let mut told = RecordedOperations {
+        let mut recorded = RecordedOperations {
             handovers: Handovers::of(scenario),
             ..RecordedOperations::default()
         };
-        records.iter().for_each(|record| told.take(record));
+        records.iter().for_each(|record| recorded.observe(record));
         let keys = (0..scenario.structure.keys).map(KeyId);
-        let is_plain = |key| told.has_plain_values(key, scenario.first_value(key));
+        let is_unique = |key| recorded.has_unique_values(key, scenario.first_value(key));
         Self {
             names: &scenario.names,
-            plain: keys.clone().map(is_plain).collect(),
-            first: keys.clone().map(|key| scenario.first_value(key)).collect(),
-            left_out: keys.filter(|key| told.no_register.contains(*key)).collect(),
-            told,
+            has_unique_values: keys.clone().map(is_unique).collect(),
+            initial: keys.clone().map(|key| scenario.first_value(key)).collect(),
+            left_out: keys
+                .filter(|key| recorded.non_registers.contains(*key))
+                .collect(),
+            recorded,
         }
     }
 
@@ -98,17 +100,17 @@ impl<'a> Values<'a> {
 
     /// The value that stands for a write; `null` for a key that was never written.
     pub fn made_by(&self, write: Option<WriteId>) -> Json {
-        match write.and_then(|write| self.told.write(write)) {
-            Some(write) => {
-                in_english(|| write.in_json(self.names, self.plain[usize::from(write.key.0)]))
-            }
+        match write.and_then(|write| self.recorded.write(write)) {
+            Some(write) => in_english(|| {
+                write.json_value(self.names, self.has_unique_values[usize::from(write.key.0)])
+            }),
             None => Json::Null,
         }
     }
 
     /// The value that stands for a key before its first write.
-    fn first(&self, key: KeyId) -> Json {
-        match self.first[usize::from(key.0)] {
+    fn initial_value(&self, key: KeyId) -> Json {
+        match self.initial[usize::from(key.0)] {
             Value::Absent => Json::Null,
             Value::Number(number) => number.into(),
             other => in_english(|| self.names.value(other)).into(),
@@ -118,30 +120,33 @@ impl<'a> Values<'a> {
 
 /// The history of these records, which must be the beginning of a run.
 pub fn history(scenario: &Scenario, records: &[Record]) -> History {
-    in_english(|| written(scenario, records))
+    in_english(|| render(scenario, records))
 }
 
-fn written(scenario: &Scenario, records: &[Record]) -> History {
+fn render(scenario: &Scenario, records: &[Record]) -> History {
     let values = Values::of(scenario, records);
-    let (told, left_out) = (&values.told, values.left_out());
+    let (recorded, left_out) = (&values.recorded, values.left_out());
     let (mut orders, mut initial) = (Map::new(), Map::new());
     for key in (0..scenario.structure.keys).map(KeyId) {
-        if !left_out.contains(&key) && !values.first(key).is_null() {
-            initial.insert(scenario.names.key(key).to_owned(), values.first(key));
+        if !left_out.contains(&key) && !values.initial_value(key).is_null() {
+            initial.insert(
+                scenario.names.key(key).to_owned(),
+                values.initial_value(key),
+            );
         }
-        let order = told.version_order(key);
+        let order = recorded.version_order(key);
         if !left_out.contains(&key) && !order.is_empty() {
             let values = order.into_iter().map(|write| values.made_by(Some(write)));
             orders.insert(scenario.names.key(key).to_owned(), values.collect());
         }
     }
-    let mut head = json!({ "version_order": orders });
+    let mut header = json!({ "version_order": orders });
     if !initial.is_empty() {
-        head["initial"] = initial.into();
+        header["initial"] = initial.into();
     }
-    let mut text = head.to_string();
+    let mut text = header.to_string();
     text.push('\n');
-    for operation in told.operations.iter().flatten() {
+    for operation in recorded.operations.iter().flatten() {
         let names = &scenario.names;
         let (key, value) = match operation.handover {
             Some(OpId { client, number }) => {
@@ -156,17 +161,17 @@ fn written(scenario: &Scenario, records: &[Record]) -> History {
                 names.key(operation.key).to_owned(),
                 match operation.write {
                     Some(_) => values.made_by(operation.write),
-                    None => values.first(operation.key),
+                    None => values.initial_value(operation.key),
                 },
             ),
         };
         let line = json!({
             "session": scenario.names.client(operation.op.client),
-            "op": if operation.wrote { "write" } else { "read" },
+            "op": if operation.is_write { "write" } else { "read" },
             "key": key,
             "value": value,
-            "invoke": operation.invoked,
-            "return": operation.returned,
+            "invoke": operation.invoked_ns,
+            "return": operation.returned_ns,
         });
         text += &line.to_string();
         text.push('\n');
@@ -177,7 +182,7 @@ fn written(scenario: &Scenario, records: &[Record]) -> History {
     }
 }
 
-/// What the records tell.
+/// The operations and writes that were collected from the records.
 #[derive(Default)]
 struct RecordedOperations {
     /// All writes, from #1.
@@ -188,56 +193,58 @@ struct RecordedOperations {
     /// When an open operation began and, for a write, its index in `operations`.
     open: Ordered<OpId, (u64, Option<usize>)>,
     /// The keys that are not registers.
-    no_register: KeySet,
+    non_registers: KeySet,
     /// The time of the last record of a client.
-    latest: Option<u64>,
+    last_client_ns: Option<u64>,
     handovers: Handovers,
 }
 
 impl RecordedOperations {
-    /// The time of a record in the history, in nanoseconds.
-    fn moment(&mut self, record: &Record) -> u64 {
-        let from = record.at.0 * 1_000;
+    /// The time of a record in the history. Each record of a client gets a later time than the one before.
+    fn timestamp_ns(&mut self, record: &Record) -> u64 {
+        let record_ns = record.at.0 * 1_000;
         if record.kind.client().is_some() {
-            let next = self.latest.map_or(from, |latest| from.max(latest + 1));
-            self.latest = Some(next);
+            let next = self
+                .last_client_ns
+                .map_or(record_ns, |last| record_ns.max(last + 1));
+            self.last_client_ns = Some(next);
         }
-        self.latest.unwrap_or(from)
+        self.last_client_ns.unwrap_or(record_ns)
     }
 
-    fn take(&mut self, record: &Record) {
+    fn observe(&mut self, record: &Record) {
         if let Kind::Invoked { op, .. } = record.kind
             && let Some(giver) = self.handovers.giver_of(op)
         {
-            self.hand_over(giver, op, record);
+            self.add_handover_end(giver, op, record);
         }
-        self.take_operation(record);
+        self.observe_operation(record);
         if let Kind::Ended { op, outcome } = record.kind
             && self.handovers.leaves(op, outcome)
         {
-            self.hand_over(op, op, record);
+            self.add_handover_end(op, op, record);
         }
     }
 
     /// Adds the end of a hand-over that belongs to the operation `op`.
-    fn hand_over(&mut self, giver: OpId, op: OpId, record: &Record) {
-        let at = self.moment(record);
+    fn add_handover_end(&mut self, giver: OpId, op: OpId, record: &Record) {
+        let at = self.timestamp_ns(record);
         self.operations.push(Some(Operation {
             op,
             key: KeyId(0),
-            wrote: op == giver,
+            is_write: op == giver,
             write: None,
-            invoked: at,
-            returned: Some(at),
+            invoked_ns: at,
+            returned_ns: Some(at),
             handover: Some(giver),
         }));
     }
 
-    fn take_operation(&mut self, record: &Record) {
-        let at = self.moment(record);
+    fn observe_operation(&mut self, record: &Record) {
+        let at = self.timestamp_ns(record);
         match record.kind {
             Kind::Invoked { op, action } => {
-                let place = match action {
+                let index = match action {
                     Action::Read { .. } => None,
                     Action::Write { write, key, change } => {
                         let value = match change {
@@ -245,66 +252,67 @@ impl RecordedOperations {
                             _ => None,
                         };
                         self.writes.push(Write {
-                            write,
+                            id: write,
                             key,
-                            sets: value.is_some(),
+                            is_set: value.is_some(),
                             value,
                             version: None,
                         });
                         self.operations.push(Some(Operation {
                             op,
                             key,
-                            wrote: true,
+                            is_write: true,
                             write: Some(write),
-                            invoked: at,
-                            returned: None,
+                            invoked_ns: at,
+                            returned_ns: None,
                             handover: None,
                         }));
                         Some(self.operations.len() - 1)
                     }
                 };
-                self.open.insert(op, (at, place));
+                self.open.insert(op, (at, index));
             }
             Kind::Saw { op, key, held, .. } => {
-                self.learn(key, held);
+                self.observe_value(key, held);
                 // If an answer arrives after its client gave up, nobody sees it.
-                if let Some((invoked, _)) = self.open.get(op) {
+                if let Some((invoked_ns, _)) = self.open.get(op) {
                     self.operations.push(Some(Operation {
                         op,
                         key,
-                        wrote: false,
+                        is_write: false,
                         write: held.write,
-                        invoked: *invoked,
-                        returned: Some(at),
+                        invoked_ns: *invoked_ns,
+                        returned_ns: Some(at),
                         handover: None,
                     }));
                 }
             }
-            Kind::Served { key, held, .. } => self.learn(key, held),
+            Kind::Served { key, held, .. } => self.observe_value(key, held),
             // The repeated request wrote nothing. The history already has the earlier write.
             Kind::Recognised { op, .. } => {
                 // Searches `operations`, because the client may have given up and the operation is no longer
                 // open.
-                let is_it = |other: &Option<Operation>| {
-                    other
-                        .is_some_and(|other| other.op == op && other.wrote && other.write.is_some())
+                let is_this_write = |other: &Option<Operation>| {
+                    other.is_some_and(|other| {
+                        other.op == op && other.is_write && other.write.is_some()
+                    })
                 };
-                if let Some(place) = self.operations.iter().rposition(is_it) {
-                    self.operations[place] = None;
+                if let Some(index) = self.operations.iter().rposition(is_this_write) {
+                    self.operations[index] = None;
                 }
             }
             Kind::Ended { op, outcome } => {
-                let Some((_, Some(place))) = self.open.remove(op) else {
+                let Some((_, Some(index))) = self.open.remove(op) else {
                     return;
                 };
-                match (outcome, &mut self.operations[place]) {
+                match (outcome, &mut self.operations[index]) {
                     (Outcome::Written { version }, Some(operation)) => {
-                        operation.returned = Some(at);
-                        let write = operation.write.and_then(|write| self.place(write));
-                        if let Some(write) = write {
-                            self.writes[write].version = Some(version);
-                            let key = self.writes[write].key;
-                            self.stands_beside_others(key, Some(version));
+                        operation.returned_ns = Some(at);
+                        if let Some(index) =
+                            operation.write.and_then(|write| self.write_index(write))
+                        {
+                            self.writes[index].version = Some(version);
+                            self.check_for_siblings(self.writes[index].key, Some(version));
                         }
                     }
                     (Outcome::Refused, refused) => *refused = None,
@@ -315,37 +323,35 @@ impl RecordedOperations {
         }
     }
 
-    /// If a key can have siblings, its versions have no single order, even if nobody has read it yet.
-    fn stands_beside_others(&mut self, key: KeyId, version: Option<Version>) {
+    /// Leaves a key out if it can have siblings. Its versions then have no single order, even if nobody has read it yet.
+    fn check_for_siblings(&mut self, key: KeyId, version: Option<Version>) {
         if matches!(version, Some(Version::Dotted { .. })) {
-            self.no_register.insert(key);
+            self.non_registers.insert(key);
         }
     }
 
     /// Learns the value and the version of a write from a replica or a read that showed them.
-    fn learn(&mut self, key: KeyId, held: Held) {
-        self.stands_beside_others(key, held.version);
-        if let Some(place) = held.write.and_then(|write| self.place(write)) {
-            let write = &mut self.writes[place];
+    fn observe_value(&mut self, key: KeyId, held: Held) {
+        self.check_for_siblings(key, held.version);
+        if let Some(index) = held.write.and_then(|write| self.write_index(write)) {
+            let write = &mut self.writes[index];
             write.version = write.version.or(held.version);
             let value = *write.value.get_or_insert(held.value);
             // Each copy evaluated the statement itself and got another value, so no single value stands for
             // the write.
             if value != held.value {
-                self.no_register.insert(key);
+                self.non_registers.insert(key);
             }
         }
     }
 
-    fn place(&self, write: WriteId) -> Option<usize> {
-        let found = self
-            .writes
-            .binary_search_by_key(&write, |write| write.write);
+    fn write_index(&self, write: WriteId) -> Option<usize> {
+        let found = self.writes.binary_search_by_key(&write, |write| write.id);
         found.ok()
     }
 
     fn write(&self, write: WriteId) -> Option<&Write> {
-        self.place(write).map(|place| &self.writes[place])
+        self.write_index(write).map(|index| &self.writes[index])
     }
 
     fn writes_to(&self, key: KeyId) -> impl Iterator<Item = &Write> {
@@ -353,11 +359,11 @@ impl RecordedOperations {
     }
 
     /// Whether the values of a key tell its writes apart, and from its first value.
-    fn has_plain_values(&self, key: KeyId, first: Value) -> bool {
-        let mut values = vec![first];
+    fn has_unique_values(&self, key: KeyId, initial: Value) -> bool {
+        let mut values = vec![initial];
         for write in self.writes_to(key) {
             match write.value {
-                Some(value @ (Value::Number(_) | Value::Text(_))) if write.sets => {
+                Some(value @ (Value::Number(_) | Value::Text(_))) if write.is_set => {
                     values.push(value)
                 }
                 _ => return false,
@@ -369,7 +375,7 @@ impl RecordedOperations {
             _ => (2, 0),
         };
         sort_by_key(&mut values, rank);
-        values.windows(2).all(|pair| pair[0] != pair[1])
+        values.array_windows().all(|[a, b]| a != b)
     }
 
     /// The writes to a key whose versions are known, in the protocol's order.
@@ -379,18 +385,18 @@ impl RecordedOperations {
             let is_older = |other: &&Write| covers(write.version, other.version);
             order.insert(order.partition_point(is_older), write);
         }
-        order.into_iter().map(|write| write.write).collect()
+        order.into_iter().map(|write| write.id).collect()
     }
 }
 
 impl Write {
-    /// The value in the history. If `plain`, the values of its key alone tell its writes apart.
-    fn in_json(&self, names: &Names, plain: bool) -> Json {
+    /// The value in the history. If `is_unique`, the values of its key alone tell its writes apart.
+    fn json_value(&self, names: &Names, is_unique: bool) -> Json {
         match self.value {
-            Some(Value::Number(number)) if plain => number.into(),
-            Some(value) if plain => names.value(value).into(),
-            Some(value) => format!("{} (#{})", names.value(value), self.write.0).into(),
-            None => format!("#{}", self.write.0).into(),
+            Some(Value::Number(number)) if is_unique => number.into(),
+            Some(value) if is_unique => names.value(value).into(),
+            Some(value) => format!("{} (#{})", names.value(value), self.id.0).into(),
+            None => format!("#{}", self.id.0).into(),
         }
     }
 }

@@ -25,7 +25,7 @@ pub const RUNS_MAX: u32 = 64;
 /// No rerun begins if the reruns for one violation would then have more records than this.
 pub const RECORDS_MAX: usize = 1_000_000;
 
-/// Something that a scenario does to its run, by its index in the document. Repairs and operations are no faults.
+/// A fault in a scenario, by its index in `script` or `deliveries`. Repairs and operations are not faults.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Fault {
     /// A crash, pause, cut, slow link, wrong clock, dropped or delayed message, restore, promotion or change of settings.
@@ -35,7 +35,7 @@ pub enum Fault {
 }
 
 impl Fault {
-    /// Its JSON pointer.
+    /// The fault's JSON pointer in the scenario.
     pub fn pointer(self) -> String {
         match self {
             Fault::Script(entry) => format!("/script/{entry}"),
@@ -49,10 +49,10 @@ impl Fault {
 pub struct Culprit {
     /// The fault.
     pub fault: Fault,
-    /// When it strikes, or would.
+    /// When the fault takes effect, or would.
     pub at: SimTime,
-    /// The record in which it strikes. For a delivery, that is the sending. `None` if another culprit has preempted it, as with a
-    /// crash of the leader while nobody leads.
+    /// The record in which the fault takes effect. For a delivery, that is the `Sent` record. `None` if another culprit has preempted
+    /// it, as with a crash of the leader while nobody leads.
     pub record: Option<Seq>,
     /// Whether it is one of several culprits of which any one is enough.
     pub is_redundant: bool,
@@ -61,12 +61,12 @@ pub struct Culprit {
 /// How a violation depends on the faults before it.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Dependence {
-    /// No fault came before it.
+    /// No fault came before the violation.
     #[default]
     NoFaults,
-    /// It recurs without all faults.
+    /// The violation recurs even if all faults are left out.
     Independent,
-    /// It does not recur if any one of the culprits is left out. The redundant ones count as one.
+    /// The violation does not recur if any one of the culprits is left out. The redundant ones count as one.
     Each,
     /// All culprits are redundant: it recurs without any single fault, but not if all culprits are left out together.
     Together,
@@ -77,7 +77,7 @@ pub enum Dependence {
 /// What the reruns have shown about one violation. The default names no fault.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct RootCause {
-    /// What the culprits mean.
+    /// How the violation depends on the culprits.
     pub dependence: Dependence,
     /// In the order of the run. The redundant ones come last, and the preempted ones last of those.
     pub culprits: Vec<Culprit>,
@@ -87,7 +87,8 @@ pub struct RootCause {
     pub untested: usize,
 }
 
-/// The reruns of one run. Its violations and failures share them, but each has the whole budget, so no result depends on an earlier one.
+/// A cache of the reruns of one run. Its violations and failures share them, but each has the whole budget, so no result depends on
+/// an earlier one.
 #[derive(Debug, Default)]
 pub struct Reruns(Vec<Rerun>);
 
@@ -95,16 +96,16 @@ pub struct Reruns(Vec<Rerun>);
 #[derive(Debug)]
 struct Rerun {
     without: Vec<Fault>,
-    records: usize,
-    /// Its first record that differs from the original's.
-    diverges: Option<(Seq, Option<Kind>)>,
+    record_count: usize,
+    /// The first record that differs from the original run, and what the rerun has there.
+    divergence: Option<(Seq, Option<Kind>)>,
     violations: Vec<Signature>,
     failures: Vec<Failure>,
-    /// When a limit cut it short.
-    cut_short: Option<SimTime>,
+    /// When a limit other than time ended the rerun.
+    cut_short_at: Option<SimTime>,
 }
 
-/// What tells whether violations of two runs are the same.
+/// What identifies a violation across runs.
 #[derive(Clone, Copy, Debug)]
 struct Signature {
     promise: Promise,
@@ -115,7 +116,7 @@ struct Signature {
 }
 
 impl Signature {
-    fn of(run: &dyn Run, violation: &Violation) -> Self {
+    fn new(run: &dyn Run, violation: &Violation) -> Self {
         let record = &run.records()[violation.at.index()];
         Signature {
             promise: violation.promise,
@@ -132,53 +133,63 @@ impl Signature {
 impl Reruns {
     /// The root cause of a violation of `run`, which must be the same run in each call.
     pub fn root_cause(&mut self, run: &dyn Run, violation: &Violation) -> RootCause {
-        let own = Signature::of(run, violation);
-        let others = run.violations().iter().map(|it| Signature::of(run, it));
-        let previous = others.filter(|it| it.promise == own.promise && it.at < own.at);
-        let previous = previous.map(|it| it.at).max();
+        let original = Signature::new(run, violation);
+        let others = run
+            .violations()
+            .iter()
+            .map(|other| Signature::new(run, other));
+        let previous =
+            others.filter(|other| other.promise == original.promise && other.at < original.at);
+        let previous = previous.map(|other| other.at).max();
         let is_same = |other: &Signature| {
-            let is_alike = own.op.is_none() || other.mechanisms.repeat(own.mechanisms);
-            let is_same_op = own.op.is_some() && other.op == own.op;
-            other.promise == own.promise && (is_same_op || is_alike && Some(other.at) > previous)
+            let is_alike = original.op.is_none() || other.mechanisms.repeat(original.mechanisms);
+            let is_same_op = original.op.is_some() && other.op == original.op;
+            other.promise == original.promise
+                && (is_same_op || is_alike && Some(other.at) > previous)
         };
         self.search(run, violation.at, &|rerun| {
             rerun.violations.iter().any(is_same)
         })
     }
 
-    /// The same for a request that failed or stalled.
-    pub fn failure_cause(&mut self, run: &dyn Run, own: &Failure) -> RootCause {
+    /// The root cause of a request of `run` that failed or stalled.
+    pub fn failure_cause(&mut self, run: &dyn Run, original: &Failure) -> RootCause {
         let is_same = |other: &Failure| {
             // Without a failover, a request that names the would-be successor goes to a follower.
             if let (Rule::NoLeader(_), Rule::NotLeader { .. }) =
-                (own.obstacle.rule, other.obstacle.rule)
+                (original.obstacle.rule, other.obstacle.rule)
             {
                 return false;
             }
-            let is_alike = (other.op.client, other.is_write()) == (own.op.client, own.is_write());
-            other.op == own.op || is_alike && other.began < own.ended && own.began < other.ended
+            let is_alike =
+                (other.op.client, other.is_write()) == (original.op.client, original.is_write());
+            other.op == original.op
+                || is_alike && other.began < original.ended && original.began < other.ended
         };
-        self.search(run, own.last, &|rerun| rerun.failures.iter().any(is_same))
+        self.search(run, original.last, &|rerun| {
+            rerun.failures.iter().any(is_same)
+        })
     }
 
-    /// `last` is the record of the harm.
-    fn search(&mut self, run: &dyn Run, last: Seq, recurs: &dyn Fn(&Rerun) -> bool) -> RootCause {
-        let (earlier, later) = faults_around(run, last);
+    /// Finds the faults without which the harm (a violation or a failure) does not recur. `harm` is its record.
+    fn search(&mut self, run: &dyn Run, harm: Seq, recurs: &dyn Fn(&Rerun) -> bool) -> RootCause {
+        let (earlier, later) = split_faults_at(run, harm);
         let mut search = Search {
             reruns: self,
             run,
-            last,
+            harm,
             recurs,
             later: Vec::from_iter(later.into_iter().map(|(_, fault)| fault)),
             used: Vec::new(),
         };
+        // First leave out one fault at a time, the latest first. `others` are those without which the harm still happens.
         let (mut culprits, mut others, mut untested) = (Vec::new(), Vec::new(), 0);
         for (at, fault) in earlier.into_iter().rev() {
-            let Some((rerun, recurs)) = search.without(&[fault]) else {
+            let Some((rerun, recurs)) = search.rerun_without(&[fault]) else {
                 untested += 1;
                 continue;
             };
-            let record = search.strike(fault, &search.reruns.0[rerun]);
+            let record = search.effect_record(fault, &search.reruns.0[rerun]);
             let culprit = Culprit {
                 fault,
                 at: record.map_or(at, |seq| run.records()[seq.index()].at),
@@ -192,30 +203,38 @@ impl Reruns {
                 (None, Fault::Delivery(_)) => {}
             }
         }
-        let has_struck = |all: &[Culprit]| all.iter().any(|culprit| culprit.record.is_some());
-        let is_open = untested == 0 && has_struck(&others);
-        let needs_others = is_open.then(|| search.is_prevented(&others)).flatten();
+        // Then leave out all of the others together: any one of them may be enough for the harm.
+        let any_took_effect =
+            |candidates: &[Culprit]| candidates.iter().any(|culprit| culprit.record.is_some());
+        let may_need_others = untested == 0 && any_took_effect(&others);
+        let needs_others = may_need_others
+            .then(|| search.is_prevented(&others))
+            .flatten();
         let mut redundant = match needs_others {
-            Some(true) => search.minimised(others),
+            Some(true) => search.minimise(others),
             _ => Vec::new(),
         };
-        if redundant.len() < 2 || !has_struck(&redundant) {
+        if redundant.len() < 2 || !any_took_effect(&redundant) {
             redundant.clear();
         }
-        let dependence = match needs_others {
-            _ if !culprits.is_empty() => Dependence::Each,
-            _ if !redundant.is_empty() => Dependence::Together,
-            _ if untested == 0 && !is_open => Dependence::NoFaults,
-            Some(false) => Dependence::Independent,
-            _ => Dependence::Unknown,
+        let dependence = if !culprits.is_empty() {
+            Dependence::Each
+        } else if !redundant.is_empty() {
+            Dependence::Together
+        } else if untested == 0 && !may_need_others {
+            Dependence::NoFaults
+        } else if needs_others == Some(false) {
+            Dependence::Independent
+        } else {
+            Dependence::Unknown
         };
         culprits.extend(redundant.into_iter().map(|culprit| Culprit {
             is_redundant: true,
             ..culprit
         }));
-        sort_by_key(&mut culprits, |it| {
-            let order = it.record.map_or(u32::MAX, |seq| seq.0);
-            (it.is_redundant.into(), order.into())
+        sort_by_key(&mut culprits, |culprit| {
+            let order = culprit.record.map_or(u32::MAX, |seq| seq.0);
+            (culprit.is_redundant.into(), order.into())
         });
         RootCause {
             dependence,
@@ -231,7 +250,7 @@ struct Search<'a> {
     reruns: &'a mut Reruns,
     run: &'a dyn Run,
     /// The record of the harm.
-    last: Seq,
+    harm: Seq,
     /// Whether a rerun has the same harm.
     recurs: &'a dyn Fn(&Rerun) -> bool,
     /// The faults that each rerun leaves out.
@@ -243,35 +262,39 @@ struct Search<'a> {
 impl Search<'_> {
     /// The index of the rerun without these faults, and whether the violation recurs in it. `None` if the budget is spent, or if
     /// the scenario is invalid without them.
-    fn without(&mut self, faults: &[Fault]) -> Option<(usize, bool)> {
+    fn rerun_without(&mut self, faults: &[Fault]) -> Option<(usize, bool)> {
         let (without, reruns) = ([faults, &self.later].concat(), &mut self.reruns.0);
         let known = reruns.iter().position(|rerun| rerun.without == without);
         let index = known.unwrap_or(reruns.len());
         if !self.used.contains(&index) {
-            let spent: usize = self.used.iter().map(|used| reruns[*used].records).sum();
+            let spent: usize = self
+                .used
+                .iter()
+                .map(|used| reruns[*used].record_count)
+                .sum();
             if self.used.len() == RUNS_MAX as usize
                 || spent + self.run.records().len() > RECORDS_MAX
             {
                 return None;
             }
             if known.is_none() {
-                reruns.push(Rerun::of(self.run, without)?);
+                reruns.push(Rerun::new(self.run, without)?);
             }
             self.used.push(index);
         }
-        let (rerun, at) = (&reruns[index], self.run.records()[self.last.index()].at);
-        let is_inconclusive = rerun.cut_short.is_some_and(|end| end < at);
+        let (rerun, at) = (&reruns[index], self.run.records()[self.harm.index()].at);
+        let is_inconclusive = rerun.cut_short_at.is_some_and(|end| end < at);
         Some((index, (self.recurs)(rerun) || is_inconclusive))
     }
 
     /// Whether the harm does not recur without these. `None` if no rerun could be made.
     fn is_prevented(&mut self, culprits: &[Culprit]) -> Option<bool> {
         let faults = Vec::from_iter(culprits.iter().map(|culprit| culprit.fault));
-        self.without(&faults).map(|(_, recurs)| !recurs)
+        self.rerun_without(&faults).map(|(_, recurs)| !recurs)
     }
 
     /// Puts back each fault with which the violation still does not recur.
-    fn minimised(&mut self, mut left_out: Vec<Culprit>) -> Vec<Culprit> {
+    fn minimise(&mut self, mut left_out: Vec<Culprit>) -> Vec<Culprit> {
         for index in (0..left_out.len()).rev() {
             let culprit = left_out.remove(index);
             if self.is_prevented(&left_out) != Some(true) {
@@ -281,25 +304,26 @@ impl Search<'_> {
         left_out
     }
 
-    /// The record in which a fault strikes: there the rerun without it diverges. `None` if it does no harm before the violation.
-    fn strike(&self, fault: Fault, rerun: &Rerun) -> Option<Seq> {
-        let (from, instead) = rerun.diverges?;
-        let records = (self.run.records()).get(from.index()..=self.last.index())?;
+    /// The record in which a fault takes effect: there the rerun without it diverges. `None` if it has no effect before the harm.
+    fn effect_record(&self, fault: Fault, rerun: &Rerun) -> Option<Seq> {
+        let (first_difference, rerun_kind) = rerun.divergence?;
+        let records = (self.run.records()).get(first_difference.index()..=self.harm.index())?;
         let Fault::Script(entry) = fault else {
             // A delivery may also make a message faster.
             let arrival = |kind| match kind {
                 Kind::Sent { arrives, .. } => Some(arrives.unwrap_or(SimTime(u64::MAX))),
                 _ => None,
             };
-            return (arrival(records.first()?.kind)? > arrival(instead?)?).then_some(from);
+            return (arrival(records.first()?.kind)? > arrival(rerun_kind?)?)
+                .then_some(first_difference);
         };
         let mut script = self.run.scenario().script.iter();
-        let does = &script.find(|scripted| scripted.entry == entry)?.does;
+        let intervention = &script.find(|scripted| scripted.entry == entry)?.does;
         // Other records of that moment may come first. For example, a restore stops the replica.
         let moment = records.first()?.at;
-        let is_its_own = |record: &&Record| {
+        let is_effect = |record: &&Record| {
             matches!(
-                (does, record.kind),
+                (intervention, record.kind),
                 (Intervention::Crash { .. }, Kind::Crashed { .. })
                     | (Intervention::Pause(_), Kind::Paused { .. })
                     | (Intervention::Skew { .. }, Kind::Skewed { .. })
@@ -312,50 +336,55 @@ impl Search<'_> {
                     | (Intervention::Set(_), Kind::Changed { .. })
             )
         };
-        let mut at_once = records.iter().take_while(|record| record.at == moment);
-        at_once.find(is_its_own).map(|record| record.seq)
+        let mut simultaneous = records.iter().take_while(|record| record.at == moment);
+        simultaneous.find(is_effect).map(|record| record.seq)
     }
 }
 
 impl Rerun {
-    fn of(original: &dyn Run, without: Vec<Fault>) -> Option<Rerun> {
-        let ran = |scenario| {
+    fn new(original: &dyn Run, without: Vec<Fault>) -> Option<Rerun> {
+        let run_to_end = |scenario| {
             let mut run = run::open(Arc::new(scenario), original.seed());
             run.seek(SimTime(u64::MAX));
             run
         };
-        let run = ran(leave_out(original.scenario(), &without)?);
-        let redirected = following_the_leader(original, run.as_ref()).map(ran);
+        let run = run_to_end(leave_out(original.scenario(), &without)?);
+        let redirected = redirect_to_new_leader(original, run.as_ref()).map(run_to_end);
         let (mut violations, mut spent) = (Vec::new(), 0);
         for run in redirected.iter().chain([&run]) {
-            let own = run.violations().iter();
-            violations.extend(own.map(|it| Signature::of(run.as_ref(), it)));
+            let signature = |violation| Signature::new(run.as_ref(), violation);
+            violations.extend(run.violations().iter().map(signature));
             spent += run.records().len();
         }
         // The redirected run is the one in which clients find their leader.
         let served = redirected.as_ref().unwrap_or(&run);
         let failures = failures(served.scenario(), served.records(), served.now());
         let records = run.records();
-        let diverges = first_divergence(original.records(), records);
+        let divergence = first_divergence(original.records(), records);
         let is_limit = |(end, _): &(End, SimTime)| !matches!(end, End::Time | End::Quiet);
         Some(Rerun {
             without,
-            records: spent,
-            diverges: diverges.map(|seq| (seq, records.get(seq.index()).map(|it| it.kind))),
+            record_count: spent,
+            divergence: divergence
+                .map(|seq| (seq, records.get(seq.index()).map(|record| record.kind))),
             violations,
             failures,
-            cut_short: run.ended().filter(is_limit).map(|(_, at)| at),
+            cut_short_at: run.ended().filter(is_limit).map(|(_, at)| at),
         })
     }
 }
 
-/// The scenario of a rerun in which another replica leads, with each `via` that named the leader moved there. `None` if no request
-/// was turned away for that reason. Otherwise a fault would be blamed that only decides who wins an election.
-fn following_the_leader(original: &dyn Run, rerun: &dyn Run) -> Option<Scenario> {
+/// If another replica leads in a rerun: its scenario, with each `via` that named the original leader pointing to the new one. `None`
+/// if no request was refused for that reason. Without this, a fault would be blamed that only decides who wins an election.
+fn redirect_to_new_leader(original: &dyn Run, rerun: &dyn Run) -> Option<Scenario> {
     let scenario = rerun.scenario();
     let leader_for = |run: &dyn Run, wanted: OpId| {
-        let begins = |it: &&Record| matches!(it.kind, Kind::Invoked { op, .. } if op == wanted);
-        let earlier = run.records().iter().take_while(|it| !begins(it));
+        let is_invocation =
+            |record: &&Record| matches!(record.kind, Kind::Invoked { op, .. } if op == wanted);
+        let earlier = run
+            .records()
+            .iter()
+            .take_while(|record| !is_invocation(record));
         let promotions = earlier.filter_map(|record| match record.kind {
             Kind::Promoted { node, epoch, .. } => Some((epoch, node)),
             _ => None,
@@ -370,10 +399,10 @@ fn following_the_leader(original: &dyn Run, rerun: &dyn Run) -> Option<Scenario>
         else {
             return None;
         };
-        let via = scenario
-            .route(op)?
-            .via
-            .filter(|_| op.number < OpId::SCRIPTED)?;
+        if op.number >= OpId::SCRIPTED {
+            return None;
+        }
+        let via = scenario.route(op)?.via?;
         let leader = leader_for(rerun, op).filter(|leader| *leader != via)?;
         let is_moved = leader_for(original, op) == Some(via);
         is_moved.then(|| (pointer_of(op), scenario.names.node(leader)))
@@ -387,33 +416,33 @@ fn following_the_leader(original: &dyn Run, rerun: &dyn Run) -> Option<Scenario>
 }
 
 /// Faults, and when they are due.
-type Timetable = Vec<(SimTime, Fault)>;
+type FaultSchedule = Vec<(SimTime, Fault)>;
 
 /// The faults up to a record, in order of time, and those after it.
-fn faults_around(run: &dyn Run, last: Seq) -> (Timetable, Timetable) {
+fn split_faults_at(run: &dyn Run, harm: Seq) -> (FaultSchedule, FaultSchedule) {
     let (scenario, records) = (run.scenario(), run.records());
     let script = scenario.script.iter().filter(|entry| is_fault(&entry.does));
     let mut faults = Vec::from_iter(script.map(|entry| (entry.at, Fault::Script(entry.entry))));
     if !scenario.deliveries.is_empty() {
         faults.extend(Delivery::of_each_sent(records).filter_map(|(seq, sent)| {
-            let is_it = |it: &Delivery| {
-                let arrives = it.arrives;
-                *it == Delivery { arrives, ..sent }
+            let is_match = |delivery: &Delivery| {
+                let arrives = delivery.arrives;
+                *delivery == Delivery { arrives, ..sent }
             };
-            let entry = scenario.deliveries.iter().position(is_it)?;
+            let entry = scenario.deliveries.iter().position(is_match)?;
             Some((records[seq.index()].at, Fault::Delivery(entry as u16)))
         }));
     }
     sort_by_key(&mut faults, |(at, _)| (at.0, 0));
-    let count = faults.partition_point(|(at, _)| *at <= records[last.index()].at);
+    let count = faults.partition_point(|(at, _)| *at <= records[harm.index()].at);
     let later = faults.split_off(count);
     (faults, later)
 }
 
-fn is_fault(does: &Intervention) -> bool {
+fn is_fault(intervention: &Intervention) -> bool {
     use Intervention::{Do, Heal, Restart, Resume, Skew, Slow};
     let is_harmless = matches!(
-        does,
+        intervention,
         Restart(_)
             | Resume(_)
             | Heal { .. }
@@ -421,7 +450,7 @@ fn is_fault(does: &Intervention) -> bool {
             | Slow { by_us: 0, .. }
             | Do { .. }
     );
-    !is_harmless && *does != Intervention::NOTHING
+    !is_harmless && *intervention != Intervention::NOTHING
 }
 
 /// The scenario without these faults. An entry of the script becomes a line of narration, because the other entries' random
@@ -436,7 +465,7 @@ fn leave_out(scenario: &Scenario, faults: &[Fault]) -> Option<Scenario> {
     }
     if let Some(Json::Array(deliveries)) = document.get_mut("deliveries") {
         let mut entries = (0..).map(Fault::Delivery);
-        deliveries.retain(|_| entries.next().is_some_and(|it| !faults.contains(&it)));
+        deliveries.retain(|_| entries.next().is_some_and(|fault| !faults.contains(&fault)));
     }
     Scenario::from_document(document).ok()
 }

@@ -1,4 +1,4 @@
-//! The state at one moment as plain data: replicas, clients, links and backups.
+//! Snapshots of a run's state as plain data, for display: replicas, clients, links, timers and backups.
 
 use serde::Serialize;
 
@@ -28,13 +28,13 @@ pub enum End {
 pub struct NodeView {
     /// The replica.
     pub id: NodeId,
-    /// Whether it runs.
+    /// Whether it is running, and has not crashed.
     pub up: bool,
     /// Whether it is paused.
     pub paused: bool,
     /// How far its clock is ahead of true time, in microseconds.
     pub skew_us: i64,
-    /// Its role. With several partitions, its role in the first one.
+    /// The replica's role. With several partitions, its role in the first one.
     pub role: Role,
     /// Systems with one leader: its logs, one for each partition.
     pub logs: Vec<LogView>,
@@ -103,7 +103,7 @@ impl LogView {
 /// One entry of a log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct EntryView {
-    /// Its position.
+    /// The entry's position in the log.
     pub position: Position,
     /// The write; `None` for a no-op.
     pub write: Option<WriteId>,
@@ -157,13 +157,13 @@ pub struct UnsentView {
     pub writes: u32,
 }
 
-/// A wait that ends by itself, unless something puts it off.
+/// A running timer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct TimerView {
     /// Who waits.
     pub place: Place,
-    /// For what.
+    /// What the timer waits for.
     pub kind: TimerKind,
     /// When the wait ends, in true time.
     pub due: SimTime,
@@ -173,11 +173,11 @@ pub struct TimerView {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum TimerKind {
-    /// A word from the leader, or from this member of a chain. Without one, a failover begins.
+    /// A message from the leader, or from this member of a chain. Without one, a failover begins.
     Silence(Option<NodeId>),
     /// An answer from a majority. Without one, the leader steps down.
     StepDown,
-    /// Semi-sync: the followers of the oldest write. Without them, the leader says "done" alone.
+    /// Semi-sync: the followers' acknowledgements of the oldest write. Without them, the leader falls back to async.
     FallBack,
     /// The end of the leader's lease, or of its predecessor's.
     Lease,

@@ -1,4 +1,7 @@
-//! Makes a [`Replica`] of a [`Protocol`].
+//! Adapts a user's [`Protocol`] to the engine's [`Replica`] trait.
+//!
+//! The protocol queues commands on its [`Host`]. The adapter turns them into the engine's effects, holds messages back until earlier
+//! disk writes have finished, and splits a read of several keys into one request for each key.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::fmt::Debug;
@@ -14,21 +17,22 @@ use crate::scenario::{Settings, Structure};
 use crate::trace::{Action, Carries, Kind, MessageKind};
 use crate::view::{NodeView, Role};
 
-/// A node may send itself so many messages in one event. They take no time, so no limit of the run would end a loop.
-const OWN_MESSAGES_MAX: u32 = 100_000;
+/// The most messages that a node may send to itself in one event. They take no time, so no limit of the run would end a loop.
+const SELF_MESSAGES_MAX: u32 = 100_000;
 
 /// A protocol on its host.
 #[derive(Clone, Debug, PartialEq)]
 pub(super) struct Hosted<P: Protocol> {
     protocol: P,
     host: Host<P>,
-    /// For each value on its way to the disk, oldest first: what may leave once it is there.
-    unsynced: VecDeque<Outbox<P::Message>>,
+    /// For each disk write under way, oldest first: the messages that wait for it.
+    outboxes: VecDeque<Outbox<P::Message>>,
     /// The reads that clients have sent here. The protocol answers each key by itself.
-    reads: BTreeMap<OpId, OpenRead>,
-    sent: u32,
+    open_reads: BTreeMap<OpId, OpenRead>,
+    sent_count: u32,
+    /// When the node last started. This tells its messages from those before a restart.
     started_ms: u32,
-    /// Taken after each step, so a crash loses none.
+    /// Events for the transcript. They are taken after each step, so a crash loses none.
     events: Vec<HostedEvent<P::Message>>,
 }
 
@@ -49,12 +53,12 @@ pub(super) struct Envelope<M> {
 
 /// The disk: one value for each key.
 #[derive(Clone, Debug, PartialEq)]
-pub(super) struct Store(Vec<Tagged>);
+pub(super) struct ValueStore(Vec<Tagged>);
 
 impl<P: Protocol> Replica for Hosted<P> {
     type Message = Envelope<P::Message>;
     type Timer = u32;
-    type Disk = Store;
+    type Disk = ValueStore;
 
     fn new(id: NodeId, structure: &Structure) -> Self {
         Hosted {
@@ -63,18 +67,18 @@ impl<P: Protocol> Replica for Hosted<P> {
                 id,
                 nodes: structure.nodes,
                 now_us: 0,
-                values: Store::empty(structure).0,
+                values: ValueStore::empty(structure).0,
                 commands: VecDeque::new(),
             },
-            unsynced: VecDeque::new(),
-            reads: BTreeMap::new(),
-            sent: 0,
+            outboxes: VecDeque::new(),
+            open_reads: BTreeMap::new(),
+            sent_count: 0,
             started_ms: 0,
             events: Vec::new(),
         }
     }
 
-    fn recover(id: NodeId, structure: &Structure, _: &Settings, disk: &Store) -> Self {
+    fn recover(id: NodeId, structure: &Structure, _: &Settings, disk: &ValueStore) -> Self {
         let mut replica = Self::new(id, structure);
         replica.host.values.clone_from(&disk.0);
         replica
@@ -102,6 +106,7 @@ impl<P: Protocol> Replica for Hosted<P> {
     fn on_request(&mut self, request: Request, ctx: &mut Ctx<'_, Self>) {
         let (op, action) = match request {
             Request::Do { op, action, .. } => (op, action),
+            // A client asks who leads. The answer names nobody, and only shows that the node is up.
             Request::Ask { client, number } => {
                 let (leaders, lags) = Default::default();
                 return ctx.reply(
@@ -122,7 +127,7 @@ impl<P: Protocol> Replica for Hosted<P> {
             }
             Action::Read { keys } => {
                 let answers = BTreeMap::new();
-                self.reads.insert(op, OpenRead { keys, answers });
+                self.open_reads.insert(op, OpenRead { keys, answers });
                 (keys, None)
             }
         };
@@ -138,8 +143,8 @@ impl<P: Protocol> Replica for Hosted<P> {
     }
 
     fn on_persisted(&mut self, value: Tagged, ctx: &mut Ctx<'_, Self>) {
-        ctx.note(stored(self.host.id, value).expect("a host stores only written values"));
-        for (to, payload) in self.unsynced.pop_front().unwrap_or_default() {
+        ctx.note(stored_record(self.host.id, value).expect("a host stores only written values"));
+        for (to, payload) in self.outboxes.pop_front().unwrap_or_default() {
             self.transmit(to, payload, ctx);
         }
     }
@@ -169,26 +174,26 @@ impl<P: Protocol> Hosted<P> {
     fn handle(&mut self, ctx: &mut Ctx<'_, Self>, event: impl FnOnce(&mut P, &mut Host<P>)) {
         self.host.now_us = ctx.now.0;
         event(&mut self.protocol, &mut self.host);
-        let mut own_messages = 0;
+        let mut self_messages = 0;
         while let Some(command) = self.host.commands.pop_front() {
             match command {
                 // This need not wait for the disk, because nobody outside can see it.
                 HostCommand::Send(to, Payload::Message(message)) if to == self.host.id => {
-                    own_messages += 1;
+                    self_messages += 1;
                     assert!(
-                        own_messages < OWN_MESSAGES_MAX,
+                        self_messages < SELF_MESSAGES_MAX,
                         "{to:?} never stops sending to itself: {message:?}"
                     );
                     self.events.push(HostedEvent::SentToItself(message.clone()));
                     self.protocol.on_message(to, message, &mut self.host);
                 }
-                HostCommand::Send(to, payload) => match self.unsynced.back_mut() {
+                HostCommand::Send(to, payload) => match self.outboxes.back_mut() {
                     Some(outbox) => outbox.push((to, payload)),
                     None => self.transmit(to, payload, ctx),
                 },
                 HostCommand::Store(value) => {
                     ctx.persist(value);
-                    self.unsynced.push_back(Vec::new());
+                    self.outboxes.push_back(Vec::new());
                 }
                 HostCommand::SetTimer { timer, after_us } => ctx.set_timer(timer, after_us),
             }
@@ -202,15 +207,15 @@ impl<P: Protocol> Hosted<P> {
             return self.reply(to, request, value, ctx);
         }
         // The topic decides a message's delay and loss. So each message gets a new one, also after a restart.
-        self.sent += 1;
+        self.sent_count += 1;
         let topic = Topic {
             origin: Topic::PROTOCOL,
-            number: self.sent,
+            number: self.sent_count,
             partition: PartitionId(0),
             attempt: self.started_ms,
         };
         self.events
-            .push(HostedEvent::Sent(self.sent, payload.clone()));
+            .push(HostedEvent::Sent(self.sent_count, payload.clone()));
         ctx.send(to, Envelope { topic, payload });
     }
 
@@ -227,7 +232,7 @@ impl<P: Protocol> Hosted<P> {
             let version = value.held().version.expect("the value is the write's own");
             return ctx.reply(op.client, Reply::Done { op, version });
         }
-        let Some(read) = self.reads.get_mut(&op) else {
+        let Some(read) = self.open_reads.get_mut(&op) else {
             return;
         };
         read.answers.entry(request.key).or_insert((from, value));
@@ -243,7 +248,7 @@ impl<P: Protocol> Hosted<P> {
                 upto: Position::default(),
             };
             ctx.reply(op.client, answer);
-            self.reads.remove(&op);
+            self.open_reads.remove(&op);
         }
     }
 }
@@ -271,11 +276,11 @@ impl<M: Clone + Debug + PartialEq> Message for Envelope<M> {
     }
 }
 
-impl Disk for Store {
+impl Disk for ValueStore {
     type Change = Tagged;
 
     fn empty(structure: &Structure) -> Self {
-        Store(
+        ValueStore(
             (0..structure.keys)
                 .map(KeyId)
                 .map(Tagged::unwritten)
@@ -294,13 +299,13 @@ impl Disk for Store {
     fn contents(&self, node: NodeId) -> Vec<Kind> {
         self.0
             .iter()
-            .filter_map(|value| stored(node, *value))
+            .filter_map(|value| stored_record(node, *value))
             .collect()
     }
 }
 
 /// The record that a disk has this value. `None` if the key was never written.
-fn stored(node: NodeId, value: Tagged) -> Option<Kind> {
+fn stored_record(node: NodeId, value: Tagged) -> Option<Kind> {
     let held = value.held();
     Some(Kind::Stored {
         node,

@@ -1,4 +1,5 @@
-//! Checks what the monitors take for granted. If a run fails here, they could call a broken promise kept.
+//! Checks that a run of a user's protocol meets the assumptions of the monitors, such as one version for each write. Otherwise they
+//! could call a broken promise kept.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -7,7 +8,7 @@ use crate::scenario::Scenario;
 use crate::trace::{Action, Kind, Outcome, Record};
 
 /// Checks that the replies name real writes, and that the versions put the writes of each key into one order.
-pub(super) fn replies(scenario: &Scenario, records: &[Record]) -> Result<(), &'static str> {
+pub(super) fn check_replies(scenario: &Scenario, records: &[Record]) -> Result<(), &'static str> {
     let mut actions = BTreeMap::new();
     let mut writes = BTreeMap::new();
     let mut answered = BTreeSet::new();
@@ -67,13 +68,13 @@ pub(super) fn replies(scenario: &Scenario, records: &[Record]) -> Result<(), &'s
 /// Whether a client saw or wrote a value that never reached a disk. Then the disks don't show what the nodes hold.
 pub(super) fn bypasses_disks(records: &[Record]) -> bool {
     let (mut stored, mut newest) = (BTreeSet::new(), BTreeMap::new());
-    let mut keys = BTreeMap::new();
+    let mut key_by_op = BTreeMap::new();
     for record in records {
         match record.kind {
             Kind::Invoked {
                 op,
                 action: Action::Write { key, .. },
-            } => _ = keys.insert(op, key),
+            } => _ = key_by_op.insert(op, key),
             Kind::Stored {
                 key,
                 write,
@@ -95,7 +96,7 @@ pub(super) fn bypasses_disks(records: &[Record]) -> bool {
             op,
             outcome: Outcome::Written { version },
         } => !newest
-            .get(&keys[&op])
+            .get(&key_by_op[&op])
             .is_some_and(|newest| newest.covers(&version)),
         _ => false,
     })
@@ -104,7 +105,7 @@ pub(super) fn bypasses_disks(records: &[Record]) -> bool {
 /// Whether an acknowledged write has an older version than one that a client had written or read before it began.
 ///
 /// The monitor of lost writes lets a newer version replace an older one, so it would not notice that such a write is gone.
-pub(super) fn numbers_a_write_too_low(records: &[Record]) -> bool {
+pub(super) fn has_write_with_outdated_version(records: &[Record]) -> bool {
     let mut newest_known: BTreeMap<KeyId, Version> = BTreeMap::new();
     let mut open_writes = BTreeMap::new();
     for record in records {
@@ -147,6 +148,7 @@ pub(super) fn numbers_a_write_too_low(records: &[Record]) -> bool {
     false
 }
 
+/// The versions seen so far. Rejects a version that does not fit into one total order for its key.
 #[derive(Default)]
 struct VersionOrder {
     by_write: BTreeMap<WriteId, Version>,
@@ -171,16 +173,16 @@ impl VersionOrder {
             );
         }
         let versions = self.by_key.entry(key).or_default();
-        let place = versions.partition_point(|older| version.supersedes(older));
+        let index = versions.partition_point(|older| version.supersedes(older));
         if versions
-            .get(place)
+            .get(index)
             .is_some_and(|newer| !newer.supersedes(&version))
         {
             return Err(
                 "Two writes of a key got the same version, or versions of different kinds.",
             );
         }
-        versions.insert(place, version);
+        versions.insert(index, version);
         Ok(())
     }
 }

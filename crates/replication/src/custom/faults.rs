@@ -1,4 +1,4 @@
-//! Draws a fault schedule from a seed, and appends it to a scenario's script.
+//! Draws a random schedule of crashes, pauses and network partitions from a seed, and appends it to a scenario's script.
 
 use serde_json::{Value as Json, json};
 
@@ -86,9 +86,10 @@ struct FaultSchedule<'a> {
 
 impl<'a> FaultSchedule<'a> {
     fn add_node_faults(&mut self) {
-        // A restart must be quick for old messages to reach the new incarnation.
+        // Many halvings make most faults short. A restart must be quick for old messages to reach the new incarnation.
         for [start_ms, end_ms] in self.intervals_ms(self.faults.gap_ms.into(), 10) {
-            let is_pause = !self.faults.crashes || self.faults.pauses && self.below(5) == 0;
+            // If both kinds are on, one fault in five is a pause.
+            let is_pause = !self.faults.crashes || self.faults.pauses && self.random_below(5) == 0;
             let [stop, start] = if is_pause {
                 ["pause", "resume"]
             } else {
@@ -105,44 +106,48 @@ impl<'a> FaultSchedule<'a> {
     fn add_partitions(&mut self) {
         for [start_ms, end_ms] in self.intervals_ms(4 * u64::from(self.faults.gap_ms), 4) {
             let mut sides = self.split_nodes(1);
-            sides.rotate_left(self.below(2) as usize);
-            let ([side, other], one_way) = (sides, self.below(3) == 0);
+            sides.rotate_left(self.random_below(2) as usize);
+            // One cut in three goes only one way.
+            let ([side, other_side], one_way) = (sides, self.random_below(3) == 0);
             self.script.extend([
-                json!({ "at_ms": start_ms, "cut": side, "from": other, "one_way": one_way }),
-                json!({ "at_ms": end_ms, "heal": side, "from": other }),
+                json!({ "at_ms": start_ms, "cut": side, "from": other_side, "one_way": one_way }),
+                json!({ "at_ms": end_ms, "heal": side, "from": other_side }),
             ]);
         }
     }
 
-    /// Disjoint intervals. Their lengths are spread over this many powers of two, up to the longest.
-    fn intervals_ms(&mut self, gap_ms: u64, octaves: u64) -> Vec<[u64; 2]> {
-        let last_ms = self.scenario.limits.time.0 / 1_000 * 9 / 10;
+    /// Disjoint intervals, `gap_ms` apart on average. For each, the maximum duration is first halved between 0 and `halvings - 1` times.
+    fn intervals_ms(&mut self, gap_ms: u64, halvings: u64) -> Vec<[u64; 2]> {
+        let calm_from_ms = self.scenario.limits.time.0 / 1_000 * 9 / 10;
         let (mut intervals, mut end_ms) = (Vec::new(), 0);
         while intervals.len() <= limits::SCRIPT {
-            let start_ms = end_ms + 1 + self.below(2 * gap_ms);
-            if start_ms >= last_ms {
+            let start_ms = end_ms + 1 + self.random_below(2 * gap_ms);
+            if start_ms >= calm_from_ms {
                 break;
             }
-            let longest_ms = u64::from(self.faults.duration_ms_max) >> self.below(octaves);
-            end_ms = last_ms.min(start_ms + 1 + self.below(longest_ms));
+            let duration_ms_max =
+                u64::from(self.faults.duration_ms_max) >> self.random_below(halvings);
+            end_ms = calm_from_ms.min(start_ms + 1 + self.random_below(duration_ms_max));
             intervals.push([start_ms, end_ms]);
         }
         intervals
     }
 
-    /// The names of the nodes that a fault hits, usually one, and of the others.
+    /// The names of the nodes that a fault hits, usually one, and of the others, which are at least `spared_min`.
     fn split_nodes(&mut self, spared_min: usize) -> [Vec<&'a str>; 2] {
         let Scenario {
             structure, names, ..
         } = self.scenario;
         let mut others = Vec::from_iter(structure.replicas().map(|node| names.node(node)));
-        let most = self.faults.nodes_max.min(others.len() - spared_min);
-        let count = 1 + self.below(2) * self.below(most as u64);
-        let victims = (0..count).map(|_| others.remove(self.below(others.len() as u64) as usize));
+        let victims_max = self.faults.nodes_max.min(others.len() - spared_min);
+        // Half of the faults hit one node, and the others up to `victims_max`.
+        let count = 1 + self.random_below(2) * self.random_below(victims_max as u64);
+        let victims =
+            (0..count).map(|_| others.remove(self.random_below(others.len() as u64) as usize));
         [victims.collect(), others]
     }
 
-    fn below(&mut self, bound: u64) -> u64 {
+    fn random_below(&mut self, bound: u64) -> u64 {
         self.draws += 1;
         self.rng
             .draw_once(DrawAddress::random_fault(self.draws))

@@ -1,10 +1,9 @@
-//! What a [`Protocol`] works with: requests, tagged values, and the machine that it runs on.
+//! The API that a user's [`Protocol`] works with: requests, values with version tags, and the [`Host`] that it runs on.
 
 use std::collections::VecDeque;
 use std::fmt;
 
 use super::Protocol;
-use super::transcript::op_label;
 use crate::primitives::ids::{Held, KeyId, NodeId, OpId, Value, Version, WriteId};
 
 /// A client's read or write of one key. It can travel in a message, and be the key of a map.
@@ -14,6 +13,7 @@ pub struct ClientRequest {
     pub(super) key: KeyId,
     /// The node that the client has asked.
     pub(super) origin: NodeId,
+    /// `None` for a read.
     pub(super) write: Option<(WriteId, Value)>,
 }
 
@@ -23,12 +23,12 @@ impl ClientRequest {
         self.key
     }
 
-    /// Whether it is a write.
+    /// Whether the request is a write.
     pub fn is_write(self) -> bool {
         self.write.is_some()
     }
 
-    /// The value that it writes, with this version number. A write must get only one number.
+    /// The value that the request writes, with this version number. A write must get only one number.
     ///
     /// # Panics
     /// If the request is a read.
@@ -50,7 +50,7 @@ impl ClientRequest {
 pub struct Tagged {
     key: KeyId,
     number: u32,
-    /// `None` if the key was never written.
+    /// The request that wrote the value. `None` if the key was never written.
     pub(super) writer: Option<ClientRequest>,
 }
 
@@ -73,7 +73,7 @@ impl Tagged {
         }
     }
 
-    /// The same value as the monitors know it.
+    /// Converts the value to the form that the trace and the monitors use.
     pub(super) fn held(self) -> Held {
         let Some(ClientRequest {
             op,
@@ -83,7 +83,7 @@ impl Tagged {
         else {
             return Held::default();
         };
-        // A stamp has three parts, so it can keep the order of tags. The judged promises use nothing but that order.
+        // Like a tag, a stamp is ordered by three numbers, so its fields are reused for them. The judged promises need only that order.
         let version = Version::Stamp {
             at_us: self.number.into(),
             coordinator: NodeId(op.client.0),
@@ -117,6 +117,10 @@ impl fmt::Debug for Tagged {
     }
 }
 
+pub(super) fn op_label(op: OpId) -> String {
+    format!("c{}#{}", op.client.0, op.number)
+}
+
 fn value_label(value: Value) -> String {
     match value {
         Value::Number(number) => number.to_string(),
@@ -124,13 +128,13 @@ fn value_label(value: Value) -> String {
     }
 }
 
-/// The machine of one node: its disk, network and clock. It takes the notes that the monitors need.
+/// The machine of one node: its disk, network and clock. It adds the trace records that the monitors need.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Host<P: Protocol> {
     pub(super) id: NodeId,
     pub(super) nodes: u8,
     pub(super) now_us: i64,
-    /// By key. This includes the values that are still on their way to the disk.
+    /// The stored values, by key. This includes those that are still on their way to the disk.
     pub(super) values: Vec<Tagged>,
     pub(super) commands: VecDeque<HostCommand<P::Message>>,
 }

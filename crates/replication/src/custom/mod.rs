@@ -1,7 +1,7 @@
 //! Runs a protocol of your own under the faults of a scenario, and judges its promises.
 //!
 //! Implement [`Protocol`], and give it to [`check_with_faults`] or [`check`]. `examples/abd.rs` does that, and `docs/own-protocol.md` explains it.
-//! The stage, surveys and the search know only the protocols of [`crate::protocol`].
+//! The web app's stage, surveys and the model checker know only the protocols of [`crate::protocol`].
 //!
 //! # Example
 //!
@@ -45,7 +45,7 @@
 //! # What a replica must note
 //!
 //! A monitor reads only [records](crate::trace::Kind). The engine records what clients do and see, and all faults. Only a
-//! replica can [note](crate::protocol::Ctx::note) what happens inside it.
+//! replica can [note](crate::protocol::Ctx::note) what happens inside it, which adds a record to the trace.
 //!
 //! | Promises | What the replica must note | Judged by |
 //! |---|---|---|
@@ -69,6 +69,7 @@ mod audit;
 mod faults;
 mod host;
 mod report;
+mod run_verdict;
 mod transcript;
 mod verdicts;
 mod write_order;
@@ -88,7 +89,7 @@ pub use crate::primitives::ids::{KeyId, NodeId};
 /// The value is the node's memory. It begins as [`Default::default`], and does so again after a crash. Only what the node
 /// has [stored](Host::store) survives.
 pub trait Protocol: Clone + Debug + Default + PartialEq {
-    /// What nodes say to one another.
+    /// The messages that nodes send to one another.
     type Message: Clone + Debug + PartialEq;
 
     /// The node starts, for the first time or after a crash.

@@ -1,4 +1,4 @@
-//! Runs a protocol with many seeds, and adds up the verdicts.
+//! The entry points for checking a user's protocol: they run it with many seeds, and add up the verdicts in a [`CheckReport`].
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -13,21 +13,21 @@ use crate::history::history;
 use crate::primitives::time::SimTime;
 use crate::promise::{Promise, State};
 use crate::protocol::Replica;
-use crate::run::notes::ABOUT_CLIENTS;
+use crate::run::notes::CLIENT_PROMISES;
 use crate::scenario::{Coordinator, ProtocolKind, Scenario, Versions};
 use crate::trace::{Kind, Outcome, Record};
 use crate::view::End;
 
 /// The promises that need every change of every disk.
-const ABOUT_DISKS: &[Promise] = &[Promise::NoAckedWriteLost, Promise::Convergence];
+const DISK_PROMISES: &[Promise] = &[Promise::NoAckedWriteLost, Promise::Convergence];
 
 /// The promises that [`super::write_order`] checks.
-const ABOUT_WRITE_ORDER: &[Promise] = &[Promise::MonotonicWrites, Promise::WritesFollowReads];
+const WRITE_ORDER_PROMISES: &[Promise] = &[Promise::MonotonicWrites, Promise::WritesFollowReads];
 
 /// Runs a protocol once for each seed, with only the faults of the scenario, and checks its promises.
 ///
 /// # Errors
-/// If the scenario's nodes are not equals that each hold all keys. The error says what to write.
+/// Unless the scenario is leaderless, with nodes that coordinate and each hold all keys. The error says what to write.
 pub fn check<P: Protocol>(
     scenario: &Scenario,
     seeds: impl IntoIterator<Item = u64>,
@@ -35,7 +35,7 @@ pub fn check<P: Protocol>(
     check_protocol::<P>(scenario, None, seeds)
 }
 
-/// As [`check`], with other crashes, pauses and partitions for each seed.
+/// As [`check`], and adds random crashes, pauses and partitions, which differ from seed to seed.
 ///
 /// # Errors
 /// As [`check`] and [`RandomFaults::apply`].
@@ -80,7 +80,7 @@ pub fn check_replica<R: Replica>(
         .expect("only random faults can be rejected")
 }
 
-/// As [`check_replica`], with other crashes, pauses and partitions for each seed.
+/// As [`check_replica`], and adds random crashes, pauses and partitions, which differ from seed to seed.
 ///
 /// # Errors
 /// As [`RandomFaults::apply`].
@@ -99,10 +99,10 @@ pub fn check_replica_with_faults<R: Replica>(
 pub struct CheckReport {
     runs: u64,
     operations: u64,
-    answered: u64,
+    succeeded: u64,
     judged: BTreeMap<Promise, RunTally>,
     not_judged: Vec<Promise>,
-    /// Each with the first seed that had it.
+    /// Why runs could not be judged in full, each with the first seed that had the problem.
     problems: BTreeMap<&'static str, u64>,
 }
 
@@ -110,13 +110,13 @@ pub struct CheckReport {
 #[derive(Clone, Debug)]
 #[non_exhaustive]
 pub struct FailedRun {
-    /// Its seed.
+    /// The run's seed.
     pub seed: u64,
-    /// When it first broke the promise.
+    /// When the run first broke the promise.
     pub at: SimTime,
-    /// What its clients did and saw, as a file for the page and for `replicascope history`.
+    /// What the clients did and saw, as a file for the web app and for `replicascope history`.
     pub history: String,
-    /// All that happened in it.
+    /// The run's whole trace.
     pub records: Vec<Record>,
     /// One line for each event up to the violation. A [`Protocol`]'s messages are in their `Debug` form, and a
     /// [`Replica`]'s show their kind.
@@ -182,24 +182,25 @@ impl CheckReport {
                 Kind::Ended {
                     outcome: Outcome::Answered | Outcome::Written { .. },
                     ..
-                } => self.answered += 1,
+                } => self.succeeded += 1,
                 _ => {}
             }
         }
-        if let Err(problem) = audit::replies(scenario, records) {
+        if let Err(problem) = audit::check_replies(scenario, records) {
             return self.add_problem(seed, problem, &Promise::ALL);
         }
         let judges_disks = user_trait == UserTrait::Protocol;
         if judges_disks && audit::bypasses_disks(records) {
             let problem = "A reply had a value that no node stored, so the disks don't show all that the nodes hold.";
-            self.add_problem(seed, problem, ABOUT_DISKS);
+            self.add_problem(seed, problem, DISK_PROMISES);
         }
-        if judges_disks && audit::numbers_a_write_too_low(records) {
+        if judges_disks && audit::has_write_with_outdated_version(records) {
             let problem = "A write was acknowledged with an older version than one that a client already knew. \
                 no_acked_write_lost goes by versions, so it can't tell whether that write survived.";
             self.add_problem(seed, problem, &[Promise::NoAckedWriteLost]);
         }
-        let verdicts = verdicts::of(scenario, records, self.judged.keys().copied(), user_trait);
+        let verdicts =
+            verdicts::judge_run(scenario, records, self.judged.keys().copied(), user_trait);
         for (promise, tally) in &mut self.judged {
             let verdict = verdicts[promise];
             tally.tested += u64::from(verdict.is_tested);
@@ -254,12 +255,12 @@ impl fmt::Display for CheckReport {
         writeln!(
             f,
             "{} of {} operations succeeded.",
-            self.answered, self.operations
+            self.succeeded, self.operations
         )?;
         let (disks, clients): (Vec<Promise>, Vec<Promise>) = self
             .judged
             .keys()
-            .partition(|promise| ABOUT_DISKS.contains(promise));
+            .partition(|promise| DISK_PROMISES.contains(promise));
         for (heading, promises) in [
             ("What clients saw:", clients),
             ("What disks held, whether or not a client saw it:", disks),
@@ -291,8 +292,8 @@ fn run_seeds<R: Replica, M: fmt::Debug>(
     take_events: fn(&mut R) -> Vec<HostedEvent<M>>,
 ) -> Result<CheckReport, String> {
     let judged = match user_trait {
-        UserTrait::Protocol => [ABOUT_CLIENTS, ABOUT_WRITE_ORDER, ABOUT_DISKS].concat(),
-        UserTrait::Replica => ABOUT_CLIENTS.to_vec(),
+        UserTrait::Protocol => [CLIENT_PROMISES, WRITE_ORDER_PROMISES, DISK_PROMISES].concat(),
+        UserTrait::Replica => CLIENT_PROMISES.to_vec(),
     };
     let mut report = CheckReport::default();
     for promise in scenario.promises() {
@@ -313,9 +314,9 @@ fn run_seeds<R: Replica, M: fmt::Debug>(
         world.start(&mut records);
         loop {
             // A host's events come after what caused the step, and before what it sent.
-            let is_sending = |index: &usize| matches!(records[*index].kind, Kind::Sent { .. });
+            let is_sent_record = |index: &usize| matches!(records[*index].kind, Kind::Sent { .. });
             let before_record = (step_start..records.len())
-                .find(is_sending)
+                .find(is_sent_record)
                 .unwrap_or(records.len());
             let at = world.now();
             for node in scenario.structure.replicas() {

@@ -1,18 +1,20 @@
-//! A run as text, with the protocol's own messages. Records have no payloads, so the hosts log those separately.
+//! Renders a run of a user's protocol as text, one line for each event.
+//!
+//! Trace records don't include the content of messages. So the hosts log that separately, and this file merges the two.
 
 use std::collections::BTreeMap;
 use std::fmt::Debug;
 
-use super::host::Payload;
+use super::host::{Payload, op_label};
 use crate::primitives::ids::{ClientId, KeyId, NodeId, OpId, Place, Places, Value, Version};
 use crate::primitives::time::SimTime;
 use crate::scenario::{Names, Scenario};
 use crate::trace::{Action, Kind, MessageKind, Outcome, Record, Seq};
 
-/// What a host knows, and no record says.
+/// An event at a host that the trace does not show.
 #[derive(Clone, Debug, PartialEq)]
 pub(super) enum HostedEvent<M> {
-    /// A payload with its sequence number, which the record of its sending has too.
+    /// A payload with its sequence number, which its `Sent` record has too.
     Sent(u32, Payload<M>),
     SentToItself(M),
     Timer(u32),
@@ -20,6 +22,7 @@ pub(super) enum HostedEvent<M> {
 
 /// A host's event, and its position among the records.
 pub(super) struct LoggedEvent<M> {
+    /// The index of the record that follows the event.
     pub before_record: usize,
     pub at: SimTime,
     pub node: NodeId,
@@ -39,27 +42,26 @@ pub(super) fn text<M: Debug>(
         messages: BTreeMap::new(),
     };
     let mut text = legend(scenario);
-    let mut print = |at: SimTime, line: Option<String>| {
-        text.extend(line.map(|line| format!("{:>9} ms  {line}\n", ms(at))));
+    let mut add_line = |at: SimTime, line: Option<String>| {
+        text.extend(line.map(|line| format!("{:>9} ms  {line}\n", format_ms(at))));
     };
     let mut log = log.iter().peekable();
     for record in records.iter().take_while(|record| record.at <= until) {
         while let Some(logged) = log.next_if(|logged| logged.before_record <= record.seq.index()) {
-            print(logged.at, transcript.add_event(logged));
+            add_line(logged.at, transcript.add_event(logged));
         }
-        print(record.at, transcript.add_record(record));
+        add_line(record.at, transcript.add_record(record));
     }
     text
 }
 
-fn legend(
-    Scenario {
+fn legend(scenario: &Scenario) -> String {
+    let Scenario {
         names,
         clients,
         structure,
         ..
-    }: &Scenario,
-) -> String {
+    } = scenario;
     let clients =
         (0..clients.len() as u8).map(|id| format!("c{id} is {}", names.client(ClientId(id))));
     let keys = (0..structure.keys).map(|id| format!("k{id} is {}", names.key(KeyId(id))));
@@ -73,11 +75,12 @@ struct RunTranscript<'a> {
     names: &'a Names,
     /// By sender and sequence number.
     payloads: BTreeMap<(NodeId, u32), String>,
-    /// By the record of the sending: the receiver, and a description.
+    /// By a message's `Sent` record: the receiver, and a description.
     messages: BTreeMap<Seq, (Place, String)>,
 }
 
 impl RunTranscript<'_> {
+    /// Returns the line for an event, if it has one. A payload is only kept, for the line of its record.
     fn add_event<M: Debug>(&mut self, logged: &LoggedEvent<M>) -> Option<String> {
         let node = self.names.node(logged.node);
         match &logged.event {
@@ -96,6 +99,7 @@ impl RunTranscript<'_> {
         }
     }
 
+    /// Returns the line for a record, if it has one.
     fn add_record(&mut self, record: &Record) -> Option<String> {
         let names = self.names;
         let fate = match record.kind {
@@ -111,19 +115,20 @@ impl RunTranscript<'_> {
                 carries,
                 ..
             } => {
-                let own = match (from, to, carries.upto) {
+                let logged_payload = match (from, to, carries.upto) {
                     (Place::Node(node), Place::Node(_), Some(upto)) => {
                         self.payloads.get(&(node, upto.index))
                     }
                     _ => None,
                 };
-                let payload = match (own, carries.op) {
-                    (Some(own), _) => own.clone(),
+                let payload = match (logged_payload, carries.op) {
+                    (Some(logged_payload), _) => logged_payload.clone(),
                     (None, Some(op)) => format!("{}({})", message.name(), op_label(op)),
                     (None, None) => message.name().to_owned(),
                 };
                 let from = names.place(from);
-                let description = format!("{payload} from {from}, sent at {}", ms(record.at));
+                let description =
+                    format!("{payload} from {from}, sent at {}", format_ms(record.at));
                 self.messages.insert(record.seq, (to, description));
                 return Some(format!("{from} sends {payload} to {}", names.place(to)));
             }
@@ -141,16 +146,19 @@ impl RunTranscript<'_> {
 fn describe(kind: Kind, names: &Names) -> String {
     let client =
         |op: OpId, does: &str| format!("{} {does} ({})", names.client(op.client), op_label(op));
-    let list =
+    let place_list =
         |places: Places| Vec::from_iter(places.iter().map(|place| names.place(place))).join(", ");
-    let pair = |key, value| format!("{} = {}", names.key(key), names.value(value));
+    let key_value = |key, value| format!("{} = {}", names.key(key), names.value(value));
     match kind {
         Kind::Invoked {
             op,
             action: Action::Write { key, change, .. },
         } => client(
             op,
-            &format!("writes {}", pair(key, change.applied_to(Value::Absent))),
+            &format!(
+                "writes {}",
+                key_value(key, change.applied_to(Value::Absent))
+            ),
         ),
         Kind::Invoked {
             op,
@@ -159,7 +167,9 @@ fn describe(kind: Kind, names: &Names) -> String {
             let keys = Vec::from_iter(keys.iter().map(|key| names.key(key)));
             client(op, &format!("reads {}", keys.join(", ")))
         }
-        Kind::Saw { op, key, held, .. } => client(op, &format!("sees {}", pair(key, held.value))),
+        Kind::Saw { op, key, held, .. } => {
+            client(op, &format!("sees {}", key_value(key, held.value)))
+        }
         Kind::Ended { op, outcome } => match outcome {
             Outcome::Written { .. } | Outcome::Answered => client(op, "succeeds"),
             Outcome::Unknown => client(op, "times out"),
@@ -194,17 +204,13 @@ fn describe(kind: Kind, names: &Names) -> String {
             both_ways,
         } => {
             let arrow = if both_ways { "<->" } else { "->" };
-            format!("cut {} {arrow} {}", list(from), list(to))
+            format!("cut {} {arrow} {}", place_list(from), place_list(to))
         }
-        Kind::Healed { from, to } => format!("heal {} <-> {}", list(from), list(to)),
+        Kind::Healed { from, to } => format!("heal {} <-> {}", place_list(from), place_list(to)),
         other => format!("{other:?}"),
     }
 }
 
-pub(super) fn op_label(op: OpId) -> String {
-    format!("c{}#{}", op.client.0, op.number)
-}
-
-fn ms(at: SimTime) -> String {
+fn format_ms(at: SimTime) -> String {
     format!("{}.{:03}", at.0 / 1_000, at.0 % 1_000)
 }

@@ -1,11 +1,14 @@
-//! The verdicts of one run. The monitors only count here, because their explanations describe the built-in protocols.
+//! Judges the promises (consistency guarantees) in one run of a user's protocol.
+//!
+//! Most verdicts come from the built-in monitors. Only their counts are used, because their explanations describe the
+//! built-in protocols.
 
 use std::collections::BTreeMap;
 use std::iter::successors;
 
+use super::run_verdict::RunVerdict;
 use super::write_order::{self, DependsOn};
 use crate::primitives::ids::Place;
-use crate::primitives::time::SimTime;
 use crate::promise::counters::Counters;
 use crate::promise::{Promise, together};
 use crate::scenario::Scenario;
@@ -14,25 +17,9 @@ use crate::trace::{Kind, Record};
 /// The trait that the user has implemented.
 #[derive(Clone, Copy, PartialEq)]
 pub(super) enum UserTrait {
-    /// It gets a read of several keys as unrelated requests, so it can't promise a snapshot.
+    /// A `Protocol` gets a read of several keys as unrelated requests, so it can't promise a snapshot.
     Protocol,
     Replica,
-}
-
-/// What one run shows about one promise.
-#[derive(Clone, Copy, Default)]
-pub(super) struct RunVerdict {
-    pub is_tested: bool,
-    pub broken_at: Option<SimTime>,
-    /// Whether a read of several keys was no snapshot, through no fault of the protocol.
-    pub has_torn_read: bool,
-}
-
-impl RunVerdict {
-    pub fn add(&mut self, at: SimTime, is_tested: bool, is_broken: bool) {
-        self.is_tested |= is_tested;
-        self.broken_at = self.broken_at.or(is_broken.then_some(at));
-    }
 }
 
 const IMPLIED_BY_LINEARIZABLE: [Promise; 5] = [
@@ -43,7 +30,7 @@ const IMPLIED_BY_LINEARIZABLE: [Promise; 5] = [
     Promise::Causal,
 ];
 
-pub(super) fn of(
+pub(super) fn judge_run(
     scenario: &Scenario,
     records: &[Record],
     promises: impl Iterator<Item = Promise>,
@@ -61,7 +48,7 @@ pub(super) fn of(
         };
         verdicts.insert(promise, write_order::check(records, depends_on));
     }
-    monitor(scenario, records, &mut monitored, user_trait);
+    run_monitors(scenario, records, &mut monitored, user_trait);
     verdicts.extend(monitored);
 
     // The weaker promises go by version numbers, which clients don't see. A linearization is an order that keeps them all.
@@ -70,7 +57,7 @@ pub(super) fn of(
         for (promise, verdict) in &mut verdicts {
             if IMPLIED_BY_LINEARIZABLE.contains(promise) {
                 verdict.broken_at = None;
-            } else if needs_snapshots(*promise, user_trait) {
+            } else if allows_torn_reads(*promise, user_trait) {
                 verdict.has_torn_read |= verdict.broken_at.take().is_some();
             }
         }
@@ -78,7 +65,8 @@ pub(super) fn of(
     verdicts
 }
 
-fn monitor(
+/// Feeds the records to the built-in monitors, and fills in the verdicts.
+fn run_monitors(
     scenario: &Scenario,
     records: &[Record],
     verdicts: &mut [(Promise, RunVerdict)],
@@ -88,25 +76,26 @@ fn monitor(
         scenario,
         verdicts.iter().map(|(promise, _)| *promise).collect(),
     );
-    let mut prefix = RunVerdict::default();
-    for mut moment in records.chunk_by(|one, next| one.at == next.at) {
-        let at = moment[0].at;
-        while !moment.is_empty() {
-            let (group, rest) = moment.split_at(together(moment));
+    // Consistent prefix, judged only by the reads that one node answered at once. Other violations are torn reads.
+    let mut prefix_verdict = RunVerdict::default();
+    for mut simultaneous in records.chunk_by(|record, next| record.at == next.at) {
+        let at = simultaneous[0].at;
+        while !simultaneous.is_empty() {
+            let (group, rest) = simultaneous.split_at(together(simultaneous));
             let before = monitors.count(Promise::ConsistentPrefix);
             monitors.observe(group);
             let after = monitors.count(Promise::ConsistentPrefix);
             if after != before && is_answered_on_arrival(&group[0], records) {
-                prefix.add(at, true, after.broken > before.broken);
+                prefix_verdict.add(at, true, after.broken > before.broken);
             } else {
-                prefix.has_torn_read |= after.broken > before.broken;
+                prefix_verdict.has_torn_read |= after.broken > before.broken;
             }
-            moment = rest;
+            simultaneous = rest;
         }
         monitors.settle();
         for (promise, verdict) in &mut *verdicts {
-            if needs_snapshots(*promise, user_trait) {
-                *verdict = prefix;
+            if allows_torn_reads(*promise, user_trait) {
+                *verdict = prefix_verdict;
             } else {
                 let count = monitors.count(*promise);
                 verdict.add(at, count.tested > 0, count.broken > 0);
@@ -115,15 +104,16 @@ fn monitor(
     }
 }
 
-fn needs_snapshots(promise: Promise, user_trait: UserTrait) -> bool {
+/// Whether this promise must excuse a read of several keys that is no snapshot.
+fn allows_torn_reads(promise: Promise, user_trait: UserTrait) -> bool {
     promise == Promise::ConsistentPrefix && user_trait == UserTrait::Protocol
 }
 
 /// Whether a read's request directly caused its reply. Then all its values come from one state of one node.
 fn is_answered_on_arrival(saw: &Record, records: &[Record]) -> bool {
     let causes = successors(Some(saw), |record| records.get(record.cause?.index()));
-    let mut sendings = causes.filter(|record| matches!(record.kind, Kind::Sent { .. }));
-    let (Some(reply), Some(request)) = (sendings.next(), sendings.next()) else {
+    let mut sent_records = causes.filter(|record| matches!(record.kind, Kind::Sent { .. }));
+    let (Some(reply), Some(request)) = (sent_records.next(), sent_records.next()) else {
         return false;
     };
     matches!(

@@ -1,4 +1,4 @@
-//! Monotonic writes and writes follow reads, as clients observe them.
+//! Checks two session guarantees, monotonic writes and writes follow reads, by what clients observe.
 //!
 //! The built-in monitors demand that every disk receives a write after its dependencies. A quorum protocol does not do
 //! that, and no client can tell. Here, as in the history checker, the promise breaks in two ways:
@@ -8,16 +8,16 @@
 
 use std::collections::BTreeMap;
 
-use super::verdicts::RunVerdict;
+use super::run_verdict::RunVerdict;
 use crate::primitives::ids::{ClientId, KeyId, Version, WriteId, covers};
 use crate::trace::{Action, Kind, Outcome, Record};
 
 /// What a write must come after.
 #[derive(Clone, Copy, PartialEq)]
 pub(super) enum DependsOn {
-    /// Its client's acknowledged writes: monotonic writes.
+    /// The acknowledged writes of the same client: monotonic writes.
     Writes,
-    /// What its client has read: writes follow reads.
+    /// What the same client has read: writes follow reads.
     Reads,
 }
 
@@ -26,11 +26,11 @@ type NewestByKey = BTreeMap<KeyId, Version>;
 #[derive(Default)]
 struct ClientKnowledge {
     open_write: Option<(WriteId, KeyId)>,
-    /// The dependencies of its next write.
-    past: NewestByKey,
-    /// The dependencies of the writes that it has read.
+    /// The dependencies of the client's next write.
+    next_dependencies: NewestByKey,
+    /// The dependencies of the writes that the client has read. Its later reads must show them.
     implied: NewestByKey,
-    /// `implied` when its operation began. The keys of one read are concurrent, so they demand nothing of each other.
+    /// `implied` as it was when the current read began. The keys of one read are concurrent, so they demand nothing of each other.
     required: NewestByKey,
 }
 
@@ -43,11 +43,11 @@ pub(super) fn check(records: &[Record], depends_on: DependsOn) -> RunVerdict {
             continue;
         };
         let client = clients.entry(client).or_default();
-        let mut demand = |version: Option<Version>, at_least: Option<&Version>| {
+        let mut expect_at_least = |version: Option<Version>, minimum: Option<&Version>| {
             verdict.add(
                 record.at,
-                at_least.is_some(),
-                !covers(version, at_least.copied()),
+                minimum.is_some(),
+                !covers(version, minimum.copied()),
             );
         };
         match record.kind {
@@ -56,7 +56,7 @@ pub(super) fn check(records: &[Record], depends_on: DependsOn) -> RunVerdict {
                 ..
             } => {
                 client.open_write = Some((write, key));
-                dependencies.insert(write, client.past.clone());
+                dependencies.insert(write, client.next_dependencies.clone());
             }
             Kind::Invoked { .. } => client.required.clone_from(&client.implied),
             Kind::Ended {
@@ -64,25 +64,25 @@ pub(super) fn check(records: &[Record], depends_on: DependsOn) -> RunVerdict {
                 ..
             } => {
                 let (write, key) = client.open_write.expect("the audit has matched each reply");
-                demand(Some(version), dependencies[&write].get(&key));
+                expect_at_least(Some(version), dependencies[&write].get(&key));
                 if depends_on == DependsOn::Writes {
-                    raise(&mut client.past, key, version);
+                    keep_newest(&mut client.next_dependencies, key, version);
                 }
             }
             Kind::Saw { key, held, .. } => {
-                demand(held.version, client.required.get(&key));
+                expect_at_least(held.version, client.required.get(&key));
                 let Some((write, version)) = held.write.zip(held.version) else {
                     continue;
                 };
                 for (&other_key, dependency) in &dependencies[&write] {
                     if other_key == key {
-                        demand(Some(version), Some(dependency));
+                        expect_at_least(Some(version), Some(dependency));
                     } else {
-                        raise(&mut client.implied, other_key, *dependency);
+                        keep_newest(&mut client.implied, other_key, *dependency);
                     }
                 }
                 if depends_on == DependsOn::Reads {
-                    raise(&mut client.past, key, version);
+                    keep_newest(&mut client.next_dependencies, key, version);
                 }
             }
             _ => {}
@@ -91,7 +91,7 @@ pub(super) fn check(records: &[Record], depends_on: DependsOn) -> RunVerdict {
     verdict
 }
 
-fn raise(newest: &mut NewestByKey, key: KeyId, version: Version) {
+fn keep_newest(newest: &mut NewestByKey, key: KeyId, version: Version) {
     if covers(Some(version), newest.get(&key).copied()) {
         newest.insert(key, version);
     }

@@ -15,7 +15,7 @@ use crate::view::BackupView;
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct BackupStore<D> {
     kept: Vec<Backup<D>>,
-    taken: u16,
+    job_count: u16,
 }
 
 /// One run of the backup job.
@@ -30,14 +30,14 @@ impl<D> Default for BackupStore<D> {
     fn default() -> Self {
         BackupStore {
             kept: Vec::new(),
-            taken: 0,
+            job_count: 0,
         }
     }
 }
 
 impl<D: Disk> BackupStore<D> {
-    /// The job runs. Returns its number and whether it worked.
-    pub fn take(
+    /// Runs the backup job. Returns the job's number, and whether it worked.
+    pub fn back_up(
         &mut self,
         at: SimTime,
         disks: impl Iterator<Item = D>,
@@ -46,24 +46,23 @@ impl<D: Disk> BackupStore<D> {
         let disks = (!settings.failing).then(|| disks.collect());
         let worked = disks.is_some();
         self.kept.push(Backup { at, disks });
-        let old = self.kept.len().saturating_sub(usize::from(settings.keep));
-        self.kept.drain(..old);
-        self.taken = self.taken.saturating_add(1);
-        (self.taken, worked)
+        let excess = self.kept.len().saturating_sub(usize::from(settings.keep));
+        self.kept.drain(..excess);
+        self.job_count = self.job_count.saturating_add(1);
+        (self.job_count, worked)
     }
 
-    /// Returns a replica's disk as of a moment, and the moment that the returned disk really shows.
+    /// Returns a replica's disk as of a time, and the time that the returned disk really shows.
     ///
-    /// With point-in-time recovery, the newest copy is cut off at that moment. Without it, the newest copy that was
-    /// made by then is used.
+    /// With point-in-time recovery, the newest copy is cut off at that time. Without it, the newest copy that was made by then is used.
     pub fn find(
         &self,
         node: NodeId,
         as_of: Option<SimTime>,
         point_in_time: bool,
     ) -> Option<(D, SimTime)> {
-        let good = |backup: &&Backup<D>| backup.disks.is_some();
-        let mut copies = self.kept.iter().rev().filter(good);
+        let has_worked = |backup: &&Backup<D>| backup.disks.is_some();
+        let mut copies = self.kept.iter().rev().filter(has_worked);
         let as_of = as_of.unwrap_or(SimTime(u64::MAX));
         let backup = if point_in_time {
             copies.next()

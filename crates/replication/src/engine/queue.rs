@@ -1,4 +1,4 @@
-//! The events that are still to come, ordered by time, then by the order in which they were queued.
+//! The event queue of the simulation. Events are ordered by time, then by the order in which they were queued.
 
 use std::cmp::{Ordering, Reverse};
 use std::collections::BinaryHeap;
@@ -10,37 +10,36 @@ use crate::primitives::time::SimTime;
 
 /// A priority queue over simulated time.
 ///
-/// It sorts small keys; the events themselves stay where they are. Most events come before nearly all others, and then a
-/// sorted list is faster than a heap.
+/// Events stay in their `slots`, and only small keys are sorted. Most new events come before nearly all others. For those, a sorted
+/// list (`soon`) is faster than a heap (`later`), which gets the rest.
 #[derive(Clone, Debug)]
 pub(crate) struct Queue<E> {
-    /// The key that was put in last. It is sorted in with the next one, so that nothing waits while its time is computed.
+    /// The key that was pushed last. It is sorted in only at the next push, so that the processor need not wait for its time.
     newest: Option<Key<E>>,
-    /// Sorted, with the earliest last. No key in `later` is earlier than that one.
+    /// Sorted, with the earliest key last. No key in `later` is earlier than that one.
     soon: Vec<Key<E>>,
-    /// The keys that would have gone deeper into `soon` than [`DEPTH`].
+    /// The keys that would have gone deeper into `soon` than [`INSERT_DEPTH_MAX`].
     later: BinaryHeap<Reverse<Key<E>>>,
-    events: Vec<Option<E>>,
-    free: Vec<u32>,
-    next: u64,
+    slots: Vec<Option<E>>,
+    free_slots: Vec<u32>,
+    next_order: u64,
 }
 
-/// When an event comes, when it was queued, and the slot where it is kept. All three are in one number, which is
-/// faster to compare.
+/// An event's time, its order among pushes, and its slot. All three are packed into one number, which is faster to compare.
 ///
-/// The type parameter gives each protocol a heap of its own. The page loads protocols in separate parts, and a call
-/// from one part to another takes several times as long.
+/// The type parameter gives each protocol its own copy of the heap's code. The web page loads protocols as separate wasm parts, and a
+/// call from one part to another takes several times as long.
 #[derive(Debug)]
 struct Key<E>(u128, PhantomData<fn(E)>);
 
-/// A place in the order of events: a time, and a number among those that were given out.
+/// A reserved position in the order of events: a time, and a serial number that breaks ties.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub(crate) struct Turn(SimTime, u64);
+pub(crate) struct Ticket(SimTime, u64);
 
-/// How many keys move at most, to make room for a new one.
-const DEPTH: usize = 32;
+/// The most keys that are shifted in `soon` to insert a new one.
+const INSERT_DEPTH_MAX: usize = 32;
 
-/// The bits of the slot. A run ends long before 2^24 events are under way, or 2^40 were queued in all.
+/// The width of a key's slot number. A run ends long before 2^24 events are queued at once, or 2^40 in all.
 const SLOT_BITS: u32 = 24;
 
 /// The memory that the queue needs for each event, beside the event itself.
@@ -49,8 +48,8 @@ pub(crate) const KEY_BYTES: usize = size_of::<Key<()>>();
 impl<E> Key<E> {
     /// The time is in the high 64 bits, so it decides first. The order comes next, and the slot last.
     fn new(at: SimTime, order: u64, slot: u32) -> Self {
-        let place = order << SLOT_BITS | u64::from(slot);
-        Key(u128::from(at.0) << 64 | u128::from(place), PhantomData)
+        let low_bits = order << SLOT_BITS | u64::from(slot);
+        Key(u128::from(at.0) << 64 | u128::from(low_bits), PhantomData)
     }
 
     fn at(self) -> SimTime {
@@ -95,15 +94,14 @@ impl<E> Ord for Key<E> {
 }
 
 impl<E> Queue<E> {
-    /// An empty queue.
     pub fn new() -> Self {
         Queue {
             newest: None,
             soon: Vec::new(),
             later: BinaryHeap::new(),
-            events: Vec::new(),
-            free: Vec::new(),
-            next: 0,
+            slots: Vec::new(),
+            free_slots: Vec::new(),
+            next_order: 0,
         }
     }
 
@@ -112,56 +110,55 @@ impl<E> Queue<E> {
         self.newest = None;
         self.soon.clear();
         self.later.clear();
-        self.events.clear();
-        self.free.clear();
-        self.next = 0;
+        self.slots.clear();
+        self.free_slots.clear();
+        self.next_order = 0;
     }
 
-    /// Puts an event in.
     #[cfg_attr(not(any(feature = "parts", debug_assertions)), inline(always))]
     pub fn push(&mut self, at: SimTime, event: E) {
-        let turn = self.turn(at);
-        self.push_in(turn, event);
+        let ticket = self.ticket(at);
+        self.push_with(ticket, event);
     }
 
-    /// The place that an event would get if it were put in now.
-    pub(crate) fn turn(&mut self, at: SimTime) -> Turn {
-        self.next += 1;
-        Turn(at, self.next - 1)
+    /// Reserves the position that an event would get if it were pushed now.
+    pub(crate) fn ticket(&mut self, at: SimTime) -> Ticket {
+        self.next_order += 1;
+        Ticket(at, self.next_order - 1)
     }
 
-    /// Puts an event in its place, which must not have passed.
+    /// Pushes an event at a reserved position, which must not have passed.
     #[cfg_attr(not(any(feature = "parts", debug_assertions)), inline(always))]
-    pub(crate) fn push_in(&mut self, turn: Turn, event: E) {
-        in_place::fill(self.slot_for(turn), Some(event));
+    pub(crate) fn push_with(&mut self, ticket: Ticket, event: E) {
+        in_place::fill(self.slot_for(ticket), Some(event));
     }
 
-    /// An empty slot, which the caller must fill. So an event can be built there and need not be copied.
+    /// Queues an empty slot, which the caller must fill. So an event can be built in place, and need not be copied.
     #[cfg_attr(not(any(feature = "parts", debug_assertions)), inline(always))]
-    pub(crate) fn slot_for(&mut self, Turn(at, order): Turn) -> &mut Option<E> {
-        let slot = self.free.pop().unwrap_or_else(|| {
-            self.events.push(None);
-            self.events.len() as u32 - 1
+    pub(crate) fn slot_for(&mut self, Ticket(at, order): Ticket) -> &mut Option<E> {
+        let slot = self.free_slots.pop().unwrap_or_else(|| {
+            self.slots.push(None);
+            self.slots.len() as u32 - 1
         });
-        debug_assert!(self.events[slot as usize].is_none(), "a free slot is empty");
+        debug_assert!(self.slots[slot as usize].is_none(), "a free slot is empty");
         if let Some(key) = self.newest.replace(Key::new(at, order, slot)) {
-            self.sort_in(key);
+            self.insert_key(key);
         }
-        &mut self.events[slot as usize]
+        &mut self.slots[slot as usize]
     }
 
-    fn sort_in(&mut self, key: Key<E>) {
-        let mut place = self.soon.len();
-        if place >= DEPTH && self.soon[place - DEPTH] < key {
+    fn insert_key(&mut self, key: Key<E>) {
+        let mut index = self.soon.len();
+        if index >= INSERT_DEPTH_MAX && self.soon[index - INSERT_DEPTH_MAX] < key {
             return self.later.push(Reverse(key));
         }
         self.soon.push(key);
         let soon = self.soon.as_mut_slice();
-        while place > 0 && soon[place - 1] < key {
-            soon[place] = soon[place - 1];
-            place -= 1;
+        while index > 0 && soon[index - 1] < key {
+            soon[index] = soon[index - 1];
+            index -= 1;
         }
-        soon[place] = key;
+        soon[index] = key;
     }
 
     /// The newest key, if its event comes next.
@@ -177,14 +174,13 @@ impl<E> Queue<E> {
             .map(Key::at)
     }
 
-    /// Takes the next event out.
     #[cfg(test)]
     fn pop(&mut self) -> Option<(SimTime, E)> {
         let (at, slot) = self.pop_if(|_| true)?;
         Some((at, slot.take()?))
     }
 
-    /// Gives up the slot of the next event, if its time passes a test. The caller must take the event out of it.
+    /// Frees and returns the slot of the next event, if its time passes a test. The caller must take the event out of the slot.
     #[cfg_attr(not(any(feature = "parts", debug_assertions)), inline(always))]
     pub(crate) fn pop_if(
         &mut self,
@@ -198,21 +194,21 @@ impl<E> Queue<E> {
             self.newest = None;
         } else {
             self.soon.pop();
-            self.move_up();
+            self.refill_soon();
         }
         debug_assert!(
             self.soon.last().is_none_or(|next| key < *next)
                 && self.later.peek().is_none_or(|Reverse(next)| key < *next),
             "the earliest event comes first"
         );
-        debug_assert!(self.events[key.slot()].is_some(), "each key has its event");
-        self.free.push(key.slot() as u32);
-        Some((key.at(), &mut self.events[key.slot()]))
+        debug_assert!(self.slots[key.slot()].is_some(), "each key has its event");
+        self.free_slots.push(key.slot() as u32);
+        Some((key.at(), &mut self.slots[key.slot()]))
     }
 
-    /// Lets `soon` have the earliest key again, after it has lost one.
+    /// Makes sure that `soon` has the earliest key again, after a pop.
     #[cfg_attr(not(any(feature = "parts", debug_assertions)), inline(always))]
-    fn move_up(&mut self) {
+    fn refill_soon(&mut self) {
         if let Some(&Reverse(first)) = self.later.peek()
             && self.soon.last().is_none_or(|next| first < *next)
         {
@@ -222,33 +218,31 @@ impl<E> Queue<E> {
     }
 
     /// Removes the events that match, and returns them in the order in which they would come.
-    pub fn extract(&mut self, mut is_meant: impl FnMut(&E) -> bool) -> Vec<(SimTime, E)> {
-        let mut taken = Vec::new();
+    pub fn extract(&mut self, mut is_match: impl FnMut(&E) -> bool) -> Vec<(SimTime, E)> {
+        let mut extracted = Vec::new();
         for key in self.take_keys() {
-            match self.events[key.slot()].take_if(|event| is_meant(event)) {
+            match self.slots[key.slot()].take_if(|event| is_match(event)) {
                 Some(event) => {
-                    taken.push((key, event));
-                    self.free.push(key.slot() as u32);
+                    extracted.push((key, event));
+                    self.free_slots.push(key.slot() as u32);
                 }
-                None => self.sort_in(key),
+                None => self.insert_key(key),
             }
         }
-        sort_by_key(&mut taken, |(key, _)| (key.at().0, key.order()));
-        let taken = taken.into_iter();
-        taken.map(|(key, event)| (key.at(), event)).collect()
+        sort_by_key(&mut extracted, |(key, _)| (key.at().0, key.order()));
+        let extracted = extracted.into_iter();
+        extracted.map(|(key, event)| (key.at(), event)).collect()
     }
 
     /// All events, in no particular order.
     pub fn events(&self) -> impl Iterator<Item = &E> {
-        self.events.iter().flatten()
+        self.slots.iter().flatten()
     }
 
-    /// How many there are.
     pub fn len(&self) -> usize {
-        self.events.len() - self.free.len()
+        self.slots.len() - self.free_slots.len()
     }
 
-    /// Whether the queue is empty.
     pub fn is_empty(&self) -> bool {
         self.len() == 0
     }
@@ -279,7 +273,7 @@ impl<E> Queue<E> {
         keys.sort_unstable();
         keys.iter()
             .filter_map(|key| {
-                self.events[key.slot()]
+                self.slots[key.slot()]
                     .as_ref()
                     .map(|event| (key.at(), key.order(), event))
             })
@@ -296,7 +290,7 @@ impl<E> Default for Queue<E> {
 /// Two queues are equal if the same events would come in the same order, wherever they are kept.
 impl<E: PartialEq> PartialEq for Queue<E> {
     fn eq(&self, other: &Self) -> bool {
-        self.next == other.next && self.sorted() == other.sorted()
+        self.next_order == other.next_order && self.sorted() == other.sorted()
     }
 }
 
@@ -322,13 +316,13 @@ mod tests {
     #[test]
     fn a_queue_of_any_length_agrees_with_a_sorted_list() {
         let mut rng = Rng::new(1);
-        for longest in [3, 2 * DEPTH, 10 * DEPTH] {
+        for longest in [3, 2 * INSERT_DEPTH_MAX, 10 * INSERT_DEPTH_MAX] {
             let (mut queue, mut list, mut now) = (Queue::new(), Vec::new(), 0);
             for number in 0..20_000 {
                 let draw = rng.draw(DrawAddress::scripted(number));
                 if number % 1_000 == 999 {
-                    let taken: Vec<_> = list.extract_if(.., |(_, it)| *it % 3 == 0).collect();
-                    assert_eq!(queue.extract(|it| it % 3 == 0), taken);
+                    let taken: Vec<_> = list.extract_if(.., |(_, event)| *event % 3 == 0).collect();
+                    assert_eq!(queue.extract(|event| event % 3 == 0), taken);
                 } else if draw.pick(2 * longest) >= list.len() {
                     // Many events have the same time, and some come long after the others.
                     let at = SimTime(now + draw.size % [4, 50, 5_000][draw.oddity as usize % 3]);

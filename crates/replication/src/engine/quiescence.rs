@@ -31,12 +31,11 @@ pub(crate) struct QuiescenceDetector {
     /// When something last changed, or will change for certain.
     last_activity: SimTime,
     settle_us: u64,
-    /// When the last fault happened, and the settling time after one.
     last_fault: Option<SimTime>,
-    after_fault_us: u64,
+    settle_after_fault_us: u64,
     /// How many operations clients wait for.
     open_operations: u32,
-    /// Whether the rest was already recorded, or nothing has happened yet.
+    /// Whether quiescence was already recorded, or nothing has happened yet.
     is_reported: bool,
 }
 
@@ -47,20 +46,16 @@ impl QuiescenceDetector {
             last_activity: SimTime::ZERO,
             settle_us,
             last_fault: None,
-            after_fault_us: settle_us,
+            settle_after_fault_us: settle_us,
             open_operations: 0,
             is_reported: true,
         }
     }
 
-    /// Sets the settling time.
-    pub(crate) fn set_settle_time(&mut self, settle_us: u64) {
-        (self.settle_us, self.after_fault_us) = (settle_us, settle_us);
-    }
-
     /// Sets the settling times that follow from the settings. `slow_us` is the delay that the slowest link adds.
     pub(crate) fn configure(&mut self, settings: &Settings, structure: &Structure, slow_us: u64) {
-        self.set_settle_time(settle_us(settings, structure, slow_us));
+        self.settle_us = settle_us(settings, structure, slow_us);
+        self.settle_after_fault_us = self.settle_us;
         if settings.options.long_timeouts && settings.network.loss_ppm == 0 {
             // A heartbeat may still bring the news of a commit.
             let carries_commit = settings.visible == Visible::OnCommit;
@@ -69,7 +64,7 @@ impl QuiescenceDetector {
             } else {
                 0
             };
-            self.settle_us = settle_with_us((heartbeat_us, 0), settings, structure, slow_us);
+            self.settle_us = settle_us_for_timers(heartbeat_us, 0, settings, structure, slow_us);
         }
     }
 
@@ -97,7 +92,7 @@ impl QuiescenceDetector {
         self.mark_activity(at);
     }
 
-    /// A message is on the wire until the given time.
+    /// Notes that a message is on the wire until the given time.
     pub(crate) fn mark_in_flight(&mut self, message: MessageKind, until: SimTime) {
         if carries_data(message) {
             self.mark_activity(until);
@@ -109,8 +104,8 @@ impl QuiescenceDetector {
         self.last_activity = self.last_activity.max(at);
     }
 
-    /// When the cluster will have come to rest, unless something changes before. `is_queue_empty` says that nothing is left
-    /// to happen.
+    /// When the cluster becomes quiescent, unless something changes before. `None` if an operation is open, or if nothing has
+    /// changed since the last report.
     pub fn due(&self, now: SimTime, is_queue_empty: bool) -> Option<SimTime> {
         if self.is_reported || self.open_operations > 0 {
             return None;
@@ -120,11 +115,13 @@ impl QuiescenceDetector {
         }
         let settled = self.last_activity.after_us(self.settle_us).max(now);
         // A failure detector may still time out after a fault, however quiet the cluster is.
-        let timed_out = self.last_fault.map(|at| at.after_us(self.after_fault_us));
+        let timed_out = self
+            .last_fault
+            .map(|at| at.after_us(self.settle_after_fault_us));
         Some(settled).max(timed_out)
     }
 
-    /// Notes that the rest was recorded. Returns since when nothing has changed.
+    /// Notes that quiescence was recorded. Returns since when nothing has changed.
     pub(crate) fn mark_reported(&mut self, now: SimTime) -> SimTime {
         self.is_reported = true;
         self.last_activity.min(now)
@@ -199,13 +196,14 @@ fn carries_data(message: MessageKind) -> bool {
 
 /// The settling time, in microseconds. `slow_us` is the delay that the slowest link adds.
 pub(crate) fn settle_us(settings: &Settings, structure: &Structure, slow_us: u64) -> u64 {
-    let timers_us = (settings.heartbeat_us, settings.failure_timeout_us);
-    settle_with_us(timers_us, settings, structure, slow_us)
+    let (heartbeat_us, timeout_us) = (settings.heartbeat_us, settings.failure_timeout_us);
+    settle_us_for_timers(heartbeat_us, timeout_us, settings, structure, slow_us)
 }
 
 /// The longer of two waits: for a repair with all its retries, and for an election.
-fn settle_with_us(
-    (heartbeat_us, timeout_us): (u64, u64),
+fn settle_us_for_timers(
+    heartbeat_us: u64,
+    timeout_us: u64,
     settings: &Settings,
     structure: &Structure,
     slow_us: u64,
@@ -237,7 +235,7 @@ fn settle_with_us(
             (settings.anti_entropy_us.map_or(0, full_round_us), 0)
         }
     };
-    let retried_us = tries(network.loss_ppm) * (retried_us + round_trip_us);
+    let retried_us = tries_needed(network.loss_ppm) * (retried_us + round_trip_us);
     retried_us.max(election_us).max(SETTLE_US_MIN)
 }
 
@@ -249,13 +247,13 @@ const TRIES_MAX: u64 = 100;
 
 /// How many tries a request needs so that all of them fail only once in a million times. A try fails if the message
 /// or its answer is lost.
-fn tries(loss_ppm: u32) -> u64 {
+fn tries_needed(loss_ppm: u32) -> u64 {
     const MILLION: u64 = 1_000_000;
-    let lost = u64::from(loss_ppm).min(MILLION);
-    let one_fails_ppm = 2 * lost - lost * lost / MILLION;
-    let (mut tries, mut all_fail_ppm) = (1, one_fails_ppm);
+    let loss = u64::from(loss_ppm).min(MILLION);
+    let try_fails_ppm = 2 * loss - loss * loss / MILLION;
+    let (mut tries, mut all_fail_ppm) = (1, try_fails_ppm);
     while all_fail_ppm > 1 && tries < TRIES_MAX {
-        all_fail_ppm = all_fail_ppm * one_fails_ppm / MILLION;
+        all_fail_ppm = all_fail_ppm * try_fails_ppm / MILLION;
         tries += 1;
     }
     tries
@@ -267,10 +265,10 @@ mod tests {
 
     #[test]
     fn the_more_is_lost_the_more_often_it_is_tried() {
-        assert_eq!(tries(0), 1);
-        assert_eq!(tries(20_000), 5);
-        assert_eq!(tries(500_000), 45);
-        assert_eq!(tries(1_000_000), 100);
+        assert_eq!(tries_needed(0), 1);
+        assert_eq!(tries_needed(20_000), 5);
+        assert_eq!(tries_needed(500_000), 45);
+        assert_eq!(tries_needed(1_000_000), 100);
     }
 
     #[test]

@@ -1,23 +1,23 @@
-//! The writes that clients heard "done" for, and the reads that miss them.
+//! Tracks the writes that were acknowledged to clients, to find stale reads.
 //!
-//! A read of a key is stale if some client had heard "done" for a write to the key before the read began, and nothing that
-//! the read returned equals or supersedes that write.
+//! A read of a key is stale if a write to the key was acknowledged to some client before the read began, and nothing that the read
+//! returned equals or supersedes that write.
 
 use super::{Frontier, grown};
 use crate::primitives::ids::{ClientId, KeyId, KeySet, Version};
 use crate::primitives::time::SimTime;
 use crate::trace::{Kind, Record};
 
-/// What is acknowledged now, and what was when each open read began.
+/// The acknowledged writes now, and a snapshot of them from the start of each open read.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Acknowledged {
     /// By key.
-    now: Vec<Newest>,
+    current: Vec<Newest>,
     /// By client and key, for the keys of its last read.
     before_read: Vec<Vec<Newest>>,
 }
 
-/// What was acknowledged of a key up to a moment.
+/// The acknowledged writes to one key, up to some time.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Newest {
     versions: Frontier<Version>,
@@ -28,55 +28,58 @@ pub(crate) struct Newest {
 }
 
 impl Acknowledged {
-    /// A client hears "done".
+    /// Adds a write that was acknowledged to its client.
     pub fn insert(&mut self, key: KeyId, version: Version, at: SimTime) {
-        let newest = grown(&mut self.now, key.0.into());
-        newest.writes += 1;
-        if newest.versions.insert(version) {
-            newest.since = at;
+        let acked = grown(&mut self.current, key.0.into());
+        acked.writes += 1;
+        if acked.versions.insert(version) {
+            acked.since = at;
         }
     }
 
-    /// A client begins a read. It has no other open operation.
+    /// Takes the snapshot for a read that begins. Its client has no other open operation.
     pub fn begin_read(&mut self, client: ClientId, keys: KeySet) {
         let before = grown(&mut self.before_read, client.0.into());
         for key in keys.iter() {
-            let (now, before) = (
-                grown(&mut self.now, key.0.into()),
+            let (current, before) = (
+                grown(&mut self.current, key.0.into()),
                 grown(before, key.0.into()),
             );
-            before.versions.copy_from(&now.versions);
-            (before.since, before.writes) = (now.since, now.writes);
+            before.versions.copy_from(&current.versions);
+            (before.since, before.writes) = (current.since, current.writes);
         }
     }
 
     /// What a client's open read has to return for one of its keys; `None` if nothing was acknowledged when it began.
     pub fn before_read(&self, client: ClientId, key: KeyId) -> Option<&Newest> {
-        let of_client = self.before_read.get(usize::from(client.0))?;
-        of_client
+        let by_key = self.before_read.get(usize::from(client.0))?;
+        by_key
             .get(usize::from(key.0))
-            .filter(|newest| newest.writes > 0)
+            .filter(|acked| acked.writes > 0)
     }
 
-    /// Starts again for another run, but keeps the memory.
+    /// Resets the tracker for another run, and keeps its allocated memory.
     pub fn clear(&mut self) {
-        for newest in &mut self.now {
-            newest.versions.clear();
-            newest.writes = 0;
+        for acked in &mut self.current {
+            acked.versions.clear();
+            acked.writes = 0;
         }
     }
 }
 
 impl Newest {
     /// Whether a read with these [`Kind::Saw`] records is stale.
-    pub fn is_missed_by(&self, saws: &[Record]) -> bool {
-        !self.versions.iter().all(|version| covers(saws, *version))
+    pub fn is_missed_by(&self, saw_records: &[Record]) -> bool {
+        !self
+            .versions
+            .iter()
+            .all(|version| covers(saw_records, *version))
     }
 }
 
 /// Whether one of the values that these records show equals or supersedes a version.
-pub(crate) fn covers(saws: &[Record], version: Version) -> bool {
-    saws.iter().any(|saw| match &saw.kind {
+pub(crate) fn covers(saw_records: &[Record], version: Version) -> bool {
+    saw_records.iter().any(|record| match &record.kind {
         Kind::Saw { held, .. } => held.version.is_some_and(|shown| shown.covers(&version)),
         _ => false,
     })

@@ -1,4 +1,4 @@
-//! The newest versions of a key.
+//! The newest versions of a key: those that no other version supersedes.
 
 use std::ops::Deref;
 
@@ -6,7 +6,7 @@ use crate::primitives::ids::Version;
 
 /// Something that has a version.
 pub trait Versioned {
-    /// Its version.
+    /// The item's version.
     fn version(&self) -> &Version;
 }
 
@@ -16,8 +16,8 @@ impl Versioned for Version {
     }
 }
 
-/// Of all that was inserted, what nothing else supersedes, in the order of insertion. That is one item, or several siblings
-/// with version vectors.
+/// The inserted items that no other one supersedes, in the order of insertion. That is one item, or several siblings with version
+/// vectors.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Frontier<T>(Vec<T>);
 
@@ -32,7 +32,7 @@ impl<T: Versioned> Frontier<T> {
         is_new
     }
 
-    /// Becomes a copy of another frontier, in the memory that it has.
+    /// Copies another frontier into this one, and reuses the allocated memory.
     pub(crate) fn copy_from(&mut self, other: &Self)
     where
         T: Copy,

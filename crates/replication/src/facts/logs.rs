@@ -1,7 +1,7 @@
-//! What each replica's log holds, in systems with one log for each partition.
+//! Reconstructs each replica's log from the trace, in systems with one log for each partition.
 //!
-//! A crash keeps the disk and loses the memory. A log that was trimmed, or came as a snapshot, counts as holding its whole
-//! beginning.
+//! A crash keeps the entries on disk, and loses those in memory. A log that was trimmed, or came as a snapshot, counts as holding all
+//! its earlier entries.
 
 use super::{grown, wiped};
 use crate::primitives::ids::{NodeId, PartitionId, Position, WriteId};
@@ -22,9 +22,9 @@ clone_in_place!(ReplicaLogs: nodes, logs);
 /// One replica's log of one partition.
 #[derive(Debug, Default)]
 pub struct ReplicaLog {
-    /// By index, from 1. The last one is never `None`.
+    /// The entry with log index 1 comes first. `None` is a gap, and never comes last.
     entries: Vec<Option<Entry>>,
-    /// Writes that were on the disk and were discarded. They may still be there: a disk works in order, so only its next
+    /// Writes that were on the disk and were discarded. They may still be there: a disk works in order, so only its next `Persisted`
     /// record shows that they are gone. If the replica crashes before that, they may come back.
     discarded: Vec<(Position, WriteId)>,
 }
@@ -36,7 +36,7 @@ struct Entry {
     epoch: u32,
     /// `None` for a no-op.
     write: Option<WriteId>,
-    /// The record that put it on the disk; `None` while it is only in memory.
+    /// The record that put the entry on the disk; `None` while it is only in memory.
     persisted: Option<Seq>,
 }
 
@@ -48,7 +48,7 @@ impl ReplicaLogs {
         ReplicaLogs { nodes, logs }
     }
 
-    /// Takes the next record.
+    /// Updates the logs with the next record of the trace.
     pub fn take(&mut self, record: &Record) {
         match record.kind {
             Kind::Appended {
@@ -81,8 +81,8 @@ impl ReplicaLogs {
             } => self.log_mut(node, partition).discard(position),
             Kind::Crashed { node, .. } | Kind::Restored { node, .. } => {
                 // A manager has no log.
-                let of_each = self.logs.chunks_mut(self.nodes);
-                for log in of_each.filter_map(|logs| logs.get_mut(usize::from(node.0))) {
+                let by_partition = self.logs.chunks_mut(self.nodes);
+                for log in by_partition.filter_map(|logs| logs.get_mut(usize::from(node.0))) {
                     match wiped(&record.kind) {
                         Some(_) => *log = ReplicaLog::default(),
                         None => log.lose_memory(),
@@ -117,38 +117,38 @@ impl ReplicaLogs {
 }
 
 impl ReplicaLog {
-    /// The index of its last entry, in memory or on disk; 0 if it has none.
+    /// The index of the last entry, in memory or on disk; 0 if the log is empty.
     pub fn last_index(&self) -> u32 {
         self.entries.len() as u32
     }
 
-    /// The entry that it has at an index, in memory or on disk.
+    /// The position of the entry at an index, in memory or on disk.
     pub fn position(&self, index: u32) -> Option<Position> {
-        let epoch = self.at(index)?.epoch;
+        let epoch = self.entry(index)?.epoch;
         Some(Position { epoch, index })
     }
 
-    /// Whether it has an entry, in memory or on disk.
+    /// Whether the log has this entry, in memory or on disk.
     pub(crate) fn has(&self, position: Position) -> bool {
         self.position(position.index) == Some(position)
     }
 
     pub(crate) fn has_on_disk(&self, position: Position) -> bool {
-        let entry = self.at(position.index);
+        let entry = self.entry(position.index);
         entry.is_some_and(|entry| entry.epoch == position.epoch && entry.persisted.is_some())
     }
 
-    /// The write that its disk holds at an index, and the record that put it there.
+    /// The write that the disk holds at an index, and the record that put it there.
     pub(crate) fn write_on_disk(&self, index: u32) -> Option<((Position, WriteId), Seq)> {
         let Entry {
             epoch,
             write,
             persisted,
-        } = self.at(index)?;
+        } = self.entry(index)?;
         Some(((Position { epoch, index }, write?), persisted?))
     }
 
-    /// The discarded writes that its disk may still hold.
+    /// The discarded writes that the disk may still hold.
     pub(crate) fn discarded(&self) -> &[(Position, WriteId)] {
         &self.discarded
     }
@@ -161,7 +161,7 @@ impl ReplicaLog {
         self.drop_gaps_at_end();
     }
 
-    fn at(&self, index: u32) -> Option<Entry> {
+    fn entry(&self, index: u32) -> Option<Entry> {
         *self.entries.get((index as usize).checked_sub(1)?)?
     }
 

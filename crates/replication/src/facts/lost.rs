@@ -1,8 +1,8 @@
-//! What a run has lost.
+//! Sums up the lost writes of a run: how many there are, and the recovery point (RPO), which is how far back the loss goes.
 //!
-//! An acknowledged write is *lost* if it breaks "Acknowledged writes survive": that monitor decides it. With many leaders,
-//! a write may also be [stranded](super::stranded) in a region that has failed. The report of one run lists the two apart.
-//! A survey adds them up, so that designs with one leader and with many can be compared.
+//! An acknowledged write is *lost* if the monitor of "Acknowledged writes survive" says so. With many leaders, a write may also be
+//! [stranded](super::stranded) in a region that has failed. The report of one run lists the two apart. A survey adds them up, so that
+//! designs with one leader and with many can be compared.
 
 use crate::primitives::ids::NodeId;
 use crate::primitives::time::SimTime;
@@ -11,9 +11,9 @@ use crate::trace::{Kind, Record, Seq};
 /// An acknowledged write that was lost.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct LostWrite {
-    /// The record in which its client heard "done".
+    /// The record in which its client got the acknowledgement.
     pub told: Seq,
-    /// The record from which it is lost.
+    /// The record with which the write was lost.
     pub at: Seq,
 }
 
@@ -22,9 +22,9 @@ pub struct LostWrite {
 pub struct Loss {
     /// How many acknowledged writes were lost.
     pub writes: u32,
-    goes_back_us: u64,
-    /// Whether that time ends with an acknowledgement.
-    ends_with_a_write: bool,
+    recovery_point_us: u64,
+    /// Whether the recovery point is measured up to an acknowledgement, and not up to a crash.
+    ends_with_an_ack: bool,
 }
 
 /// When a write was acknowledged, and by which leader.
@@ -35,8 +35,16 @@ pub(crate) struct Acknowledgement {
     leader: Option<(NodeId, u32)>,
 }
 
+/// A group of writes that were lost together.
+struct Failure {
+    /// The leader that acknowledged them, and how many faults came before.
+    id: (Option<(NodeId, u32)>, usize),
+    first_ack: SimTime,
+    last_ack: SimTime,
+}
+
 impl Acknowledgement {
-    /// From the record in which a replica says "done", or else that in which the client hears it.
+    /// Takes the record in which a replica sends the acknowledgement, or else that in which the client gets it.
     pub fn of(record: &Record) -> Self {
         let leader = match record.kind {
             Kind::Acknowledged {
@@ -52,8 +60,8 @@ impl Acknowledgement {
         }
     }
 
-    /// Whether a fault comes between this acknowledgement and earlier ones. A leader that was replaced goes on losing
-    /// writes, whatever happens to the others.
+    /// Whether a fault separates this acknowledgement from those before the fault. If there is a leader, only its own crash does: a
+    /// leader that was replaced goes on losing writes, whatever happens to the others.
     fn is_after(self, fault: &Record) -> bool {
         fault.at <= self.at
             && self.leader.is_none_or(
@@ -63,7 +71,7 @@ impl Acknowledgement {
 }
 
 impl Loss {
-    /// Each write comes with the record from which it is lost. `faults` are the crashes and the cuts of the run.
+    /// `lost` has each write's acknowledgement, and the record with which it was lost. `faults` are the crashes and cuts of the run.
     ///
     /// Writes belong to one failure if one leader acknowledged them in one epoch, and did not crash in between. Without
     /// epochs, they do if no fault came between their acknowledgements.
@@ -72,49 +80,50 @@ impl Loss {
             writes: lost.len() as u32,
             ..Loss::default()
         };
-        // Each failure, with its first and its last acknowledgement.
-        let mut failures = Vec::new();
-        // In microseconds, and whether it ends with a crash.
+        let mut failures: Vec<Failure> = Vec::new();
+        // The longest span so far, in microseconds, and whether it ends with a crash.
         let mut longest = None;
-        for &(acked, at) in lost {
-            let Some(acked) = acked else { continue };
-            let failure = (
-                acked.leader,
-                faults.iter().filter(|fault| acked.is_after(fault)).count(),
-            );
-            let place = failures
-                .iter()
-                .position(|(other, _, _)| *other == failure)
-                .unwrap_or_else(|| {
-                    failures.push((failure, acked.at, acked.at));
-                    failures.len() - 1
+        for &(ack, lost_at) in lost {
+            let Some(ack) = ack else { continue };
+            let faults_before = faults.iter().filter(|fault| ack.is_after(fault)).count();
+            let id = (ack.leader, faults_before);
+            let known = failures.iter().position(|failure| failure.id == id);
+            let index = known.unwrap_or_else(|| {
+                let (first_ack, last_ack) = (ack.at, ack.at);
+                failures.push(Failure {
+                    id,
+                    first_ack,
+                    last_ack,
                 });
-            let (_, first, last) = &mut failures[place];
-            (*first, *last) = (acked.at.min(*first), acked.at.max(*last));
+                failures.len() - 1
+            });
+            let failure = &mut failures[index];
+            failure.first_ack = failure.first_ack.min(ack.at);
+            failure.last_ack = failure.last_ack.max(ack.at);
             // If a crash destroys the last disk with the write, that crash is the loss itself.
             let crash = faults.iter().rfind(|fault| {
                 matches!(fault.kind, Kind::Crashed { .. })
-                    && fault.seq <= at
-                    && fault.at >= acked.at
+                    && fault.seq <= lost_at
+                    && fault.at >= ack.at
             });
             longest = longest
-                .max(Some((last.since_us(*first), false)))
-                .max(crash.map(|crash| (crash.at.since_us(acked.at), true)));
+                .max(Some((failure.last_ack.since_us(failure.first_ack), false)))
+                .max(crash.map(|crash| (crash.at.since_us(ack.at), true)));
         }
-        if let Some((us, is_from_a_crash)) = longest {
-            (loss.goes_back_us, loss.ends_with_a_write) = (us, !is_from_a_crash);
+        if let Some((span_us, ends_with_a_crash)) = longest {
+            (loss.recovery_point_us, loss.ends_with_an_ack) = (span_us, !ends_with_a_crash);
         }
         loss
     }
 
     /// Whether the loss is counted back from a crash, not from the acknowledgement of the last lost write.
     pub fn is_from_a_crash(&self) -> bool {
-        !self.ends_with_a_write
+        !self.ends_with_an_ack
     }
 
     /// The recovery point of the worst failure, in microseconds: the time from the acknowledgement of the earliest write
     /// that it lost to that of the last one, or to the last crash before the loss if that is later.
     pub fn goes_back_us(&self) -> u64 {
-        self.goes_back_us
+        self.recovery_point_us
     }
 }

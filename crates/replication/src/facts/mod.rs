@@ -1,7 +1,7 @@
-//! What the records of a run amount to: what each disk holds, what was acknowledged, and what is lost.
+//! State that is derived from a run's trace: what each disk holds, which writes were acknowledged, and which are lost.
 //!
-//! Monitors, measurements and charts all ask here, so they can't disagree. Each keeps an instance of its own and gives it
-//! the records in order. The judge of histories and the brute-force definitions in the tests use none of this.
+//! Monitors, measurements and charts all use these trackers, so they can't disagree. Each keeps its own instance, and feeds it the
+//! records in order. The history checker and the brute-force definitions in the tests are independent of them.
 
 pub(crate) mod acknowledged;
 mod frontier;
@@ -32,7 +32,7 @@ pub fn wiped(kind: &Kind) -> Option<NodeId> {
     }
 }
 
-/// The item at an index of a list, which grows if needed.
+/// The item at an index. A list that is too short first grows, with default items.
 pub fn grown<T: Default>(list: &mut Vec<T>, index: usize) -> &mut T {
     if list.len() <= index {
         list.resize_with(index + 1, T::default);

@@ -1,4 +1,4 @@
-//! What each replica's disk holds for each key, in systems without one log.
+//! Reconstructs from the trace what each replica's disk holds for each key, in systems without one log (leaderless and multi-leader).
 //!
 //! A replica holds a version once it is on the replica's own disk, and keeps it through a crash.
 
@@ -17,8 +17,8 @@ pub struct Registers {
     held: Vec<SmallVec<Stored, 1>>,
     /// By node and key. Empty unless values may be merged.
     merged: Vec<Merged>,
-    keys: Vec<Key>,
-    /// By write and node: the replicas for which that node keeps the write, as bits.
+    keys: Vec<KeyState>,
+    /// Hinted handoff, by write and node: the home replicas for which that node keeps the write, as bits.
     hints: Vec<[u16; Vector::NODES]>,
 }
 
@@ -30,9 +30,9 @@ clone_in_place!(Registers: held, merged, keys, hints);
 pub struct Stored {
     /// The version.
     pub version: Version,
-    /// The write that made it.
+    /// The write that made the version.
     pub write: WriteId,
-    /// The record that put it there.
+    /// The record that put the version on the disk.
     pub seq: Seq,
 }
 
@@ -46,43 +46,43 @@ pub(crate) struct Merged {
 }
 
 #[derive(Clone, Debug)]
-struct Key {
-    /// The replicas that store it, as bits.
-    copies: u16,
+struct KeyState {
+    /// The replicas that store the key, as bits.
+    replicas: u16,
     /// The deletions whose tombstone some replica has dropped. The newest is the last.
-    forgotten: Vec<Version>,
+    purged_deletions: Vec<Version>,
 }
 
 impl Registers {
     /// Empty disks.
     pub fn new(structure: &Structure) -> Self {
-        let all = usize::from(structure.nodes) * usize::from(structure.keys);
+        let slot_count = usize::from(structure.nodes) * usize::from(structure.keys);
         let merges =
             structure.kind == ProtocolKind::MultiLeader && structure.conflicts == Conflicts::Merge;
-        let key = |key| Key {
-            copies: structure
+        let key = |key| KeyState {
+            replicas: structure
                 .copies_of(KeyId(key))
                 .fold(0, |bits, node| bits | node.bit()),
-            forgotten: Vec::new(),
+            purged_deletions: Vec::new(),
         };
         Registers {
-            held: vec![SmallVec::new(); all],
-            merged: vec![Merged::default(); if merges { all } else { 0 }],
+            held: vec![SmallVec::new(); slot_count],
+            merged: vec![Merged::default(); if merges { slot_count } else { 0 }],
             keys: (0..structure.keys).map(key).collect(),
             hints: Vec::new(),
         }
     }
 
-    /// Takes the next record. Returns whether it put an older version in the place of a newer one.
+    /// Updates the disks with the next record of the trace. Returns whether an older version replaced a newer one.
     pub fn take(&mut self, record: &Record) -> bool {
         self.take_and_tell(record, &mut |_| ())
     }
 
-    /// The same, and calls `replaced` for each write that a new version replaces.
+    /// As [`Registers::take`], and calls `on_replaced` for each write that a new version replaces.
     pub(crate) fn take_and_tell(
         &mut self,
         record: &Record,
-        replaced: &mut dyn FnMut(WriteId),
+        on_replaced: &mut dyn FnMut(WriteId),
     ) -> bool {
         match record.kind {
             Kind::Stored {
@@ -94,28 +94,28 @@ impl Registers {
             } => {
                 let seq = record.seq;
                 return self.store(
-                    self.place(node, key),
+                    self.slot(node, key),
                     Stored {
                         version,
                         write,
                         seq,
                     },
-                    replaced,
+                    on_replaced,
                 );
             }
             Kind::TombstoneGone {
                 node, key, version, ..
             } => {
-                let place = self.place(node, key);
-                self.held[place].retain(|held| held.version != version);
+                let slot = self.slot(node, key);
+                self.held[slot].retain(|held| held.version != version);
                 self.note_forgotten(key, version);
             }
             Kind::HintKept {
                 node, home, write, ..
-            } => *self.homes(node, write) |= home.bit(),
+            } => *self.hint_homes_mut(node, write) |= home.bit(),
             Kind::HintGone {
                 node, home, write, ..
-            } => *self.homes(node, write) &= !home.bit(),
+            } => *self.hint_homes_mut(node, write) &= !home.bit(),
             _ => wiped(&record.kind)
                 .into_iter()
                 .for_each(|node| self.wipe(node)),
@@ -125,15 +125,15 @@ impl Registers {
 
     /// Notes that some replica has dropped the tombstone of a deletion, and changes no disk.
     pub(crate) fn note_forgotten(&mut self, key: KeyId, deletion: Version) {
-        let forgotten = &mut self.keys[usize::from(key.0)].forgotten;
-        let newer = forgotten
+        let purged_deletions = &mut self.keys[usize::from(key.0)].purged_deletions;
+        let newer_count = purged_deletions
             .iter()
             .rev()
             .take_while(|other| other.covers(&deletion))
             .count();
-        let place = forgotten.len() - newer;
-        if forgotten.get(place) != Some(&deletion) {
-            forgotten.insert(place, deletion);
+        let index = purged_deletions.len() - newer_count;
+        if purged_deletions.get(index) != Some(&deletion) {
+            purged_deletions.insert(index, deletion);
         }
     }
 
@@ -144,7 +144,7 @@ impl Registers {
 
     /// The replicas that store a key, in order.
     pub fn copies(&self, key: KeyId) -> impl Iterator<Item = NodeId> + Clone + use<> {
-        let copies = self.keys[usize::from(key.0)].copies;
+        let copies = self.keys[usize::from(key.0)].replicas;
         let nodes = 0..(u16::BITS - copies.leading_zeros()) as u8;
         nodes
             .filter(move |node| copies >> node & 1 == 1)
@@ -153,7 +153,7 @@ impl Registers {
 
     /// The versions of a key on a disk that no other one there supersedes.
     pub fn held(&self, node: NodeId, key: KeyId) -> &[Stored] {
-        &self.held[self.place(node, key)]
+        &self.held[self.slot(node, key)]
     }
 
     /// Whether a disk holds a version, or one that supersedes it.
@@ -163,20 +163,23 @@ impl Registers {
             .any(|held| held.version.covers(version))
     }
 
-    /// Whether the version is a deletion that some replica has forgotten, and this disk has nothing of the key. Then the key
+    /// Whether the version is a deletion whose tombstone some replica has dropped, and this disk has nothing of the key. Then the key
     /// is deleted here, whether or not the disk ever had the tombstone.
     pub fn is_deleted(&self, node: NodeId, key: KeyId, version: &Version) -> bool {
-        self.held(node, key).is_empty() && self.keys[usize::from(key.0)].forgotten.contains(version)
+        self.held(node, key).is_empty()
+            && self.keys[usize::from(key.0)]
+                .purged_deletions
+                .contains(version)
     }
 
-    /// The newest deletion of a key that some replica has forgotten.
+    /// The newest deletion of a key whose tombstone some replica has dropped.
     pub(crate) fn last_forgotten(&self, key: KeyId) -> Option<&Version> {
-        self.keys[usize::from(key.0)].forgotten.last()
+        self.keys[usize::from(key.0)].purged_deletions.last()
     }
 
     /// The merged value on a disk; `None` in a system that merges nothing.
     pub(crate) fn merged(&self, node: NodeId, key: KeyId) -> Option<&Merged> {
-        self.merged.get(self.place(node, key))
+        self.merged.get(self.slot(node, key))
     }
 
     /// Whether values may be merged from all writes to their key.
@@ -195,11 +198,12 @@ impl Registers {
         self.held.iter().all(SmallVec::is_empty)
     }
 
-    fn store(&mut self, place: usize, new: Stored, replaced: &mut dyn FnMut(WriteId)) -> bool {
-        let held = &mut self.held[place];
-        let mut went_back = false;
+    /// Returns whether an older version replaced a newer one.
+    fn store(&mut self, slot: usize, new: Stored, on_replaced: &mut dyn FnMut(WriteId)) -> bool {
+        let held = &mut self.held[slot];
+        let mut regressed = false;
         if let (Some(merged), Version::Dotted { dot, .. }) =
-            (self.merged.get_mut(place), new.version)
+            (self.merged.get_mut(slot), new.version)
         {
             merged.dots.cover(dot);
             // Parts mostly come in order.
@@ -219,26 +223,26 @@ impl Registers {
                 let is_newer = new.version.covers(&old.version);
                 let is_replaced = is_newer || old.version.covers(&new.version);
                 if is_replaced {
-                    went_back |= !is_newer || forgets(&new.version, &old.version);
-                    replaced(old.write);
+                    regressed |= !is_newer || loses_history(&new.version, &old.version);
+                    on_replaced(old.write);
                 }
                 !is_replaced
             });
         }
         held.insert(held.partition_point(|old| old.write < new.write), new);
-        went_back
+        regressed
     }
 
     fn wipe(&mut self, node: NodeId) {
-        let first = self.place(node, KeyId(0));
-        let places = first..first + self.keys.len();
+        let first = self.slot(node, KeyId(0));
+        let slots = first..first + self.keys.len();
         // A proxy has no disk.
         self.held
-            .get_mut(places.clone())
+            .get_mut(slots.clone())
             .unwrap_or_default()
             .fill(SmallVec::new());
         self.merged
-            .get_mut(places)
+            .get_mut(slots)
             .unwrap_or_default()
             .fill(Merged::default());
         for homes in &mut self.hints {
@@ -246,22 +250,25 @@ impl Registers {
         }
     }
 
-    fn homes(&mut self, node: NodeId, write: WriteId) -> &mut u16 {
+    fn hint_homes_mut(&mut self, node: NodeId, write: WriteId) -> &mut u16 {
         &mut grown(&mut self.hints, write.0 as usize)[usize::from(node.0)]
     }
 
-    fn place(&self, node: NodeId, key: KeyId) -> usize {
+    fn slot(&self, node: NodeId, key: KeyId) -> usize {
         usize::from(node.0) * self.keys.len() + usize::from(key.0)
     }
 }
 
 /// Whether a newer version has not seen everything that the older one had seen. Real replicas never make such
 /// versions.
-fn forgets(newer: &Version, older: &Version) -> bool {
+fn loses_history(newer: &Version, older: &Version) -> bool {
     match (newer, older) {
-        (Version::Dotted { seen, .. }, Version::Dotted { seen: theirs, .. }) => {
-            newer != older && !seen.covers_all(theirs)
-        }
+        (
+            Version::Dotted { seen, .. },
+            Version::Dotted {
+                seen: older_seen, ..
+            },
+        ) => newer != older && !seen.covers_all(older_seen),
         _ => false,
     }
 }

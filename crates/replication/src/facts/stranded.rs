@@ -1,37 +1,37 @@
-//! Many leaders: the acknowledged writes that did not leave their region before it failed.
+//! Finds *stranded* writes in multi-leader systems: acknowledged writes that did not leave their region before it failed.
 //!
 //! The other regions go on without them, as a new leader does in a system with one leader. So they count even if a newer
-//! write has replaced them: otherwise the two kinds of system could not be compared. "Acknowledged writes survive" asks for
-//! less. It is about the newest value of each key, and a disk that is down still has that.
+//! write has replaced them: otherwise the two kinds of system could not be compared. The promise "Acknowledged writes survive" asks
+//! for less. It is about the newest value of each key, and a disk that is down still has that.
 
 use super::{LostWrite, grown};
 use crate::primitives::ids::{KeyId, NodeId, Place, WriteId};
 use crate::scenario::{ProtocolKind, Scenario};
 use crate::trace::{Action, Kind, Outcome, Record, Seq};
 
-/// Follows where the writes of a run are.
+/// Tracks which replicas hold each write of a run.
 #[derive(Clone, Debug)]
 pub struct Stranded {
     /// By node: the leader of its region.
     leaders: Vec<NodeId>,
     /// The replicas that are down, as bits.
     down: u16,
-    /// By region's leader: the last time that a replica of its region crashed or got another disk.
-    failed: Vec<Seq>,
-    /// By client: its open write.
-    open: Vec<Option<WriteId>>,
-    /// By number.
+    /// By a region's leader: the last record in which a replica of that region crashed or got another disk.
+    last_failure: Vec<Seq>,
+    /// By client.
+    open_writes: Vec<Option<WriteId>>,
+    /// By write id.
     writes: Vec<Write>,
 }
 
 #[derive(Clone, Copy, Debug, Default)]
 struct Write {
-    /// The leader of the region that stored it first, and its key.
+    /// The leader of the region that stored the write first, and the write's key.
     origin: Option<(NodeId, KeyId)>,
-    /// The replicas that have stored it, as bits.
+    /// The replicas that have stored the write, as bits.
     holders: u16,
-    /// The record in which its client heard "done".
-    told: Option<Seq>,
+    /// The record in which the client got the acknowledgement.
+    ack: Option<Seq>,
 }
 
 /// How many acknowledged writes can only come back with a region's leader, after these records.
@@ -45,79 +45,86 @@ pub fn writes_away(scenario: &Scenario, records: &[Record]) -> usize {
 
 impl Stranded {
     /// `None` unless each region has a leader that takes writes by itself.
-    pub fn new(
-        Scenario {
-            structure, clients, ..
-        }: &Scenario,
-    ) -> Option<Self> {
+    pub fn new(scenario: &Scenario) -> Option<Self> {
+        let structure = &scenario.structure;
+        if structure.kind != ProtocolKind::MultiLeader || structure.has_one_log() {
+            return None;
+        }
         let leader = |node| structure.leader_of(structure.region_of(Place::Node(node)));
-        (structure.kind == ProtocolKind::MultiLeader && !structure.has_one_log()).then(|| {
-            Stranded {
-                leaders: structure.replicas().map(leader).collect(),
-                down: 0,
-                failed: vec![Seq(0); structure.nodes.into()],
-                open: vec![None; clients.len()],
-                writes: Vec::new(),
-            }
+        Some(Stranded {
+            leaders: structure.replicas().map(leader).collect(),
+            down: 0,
+            last_failure: vec![Seq(0); structure.nodes.into()],
+            open_writes: vec![None; scenario.clients.len()],
+            writes: Vec::new(),
         })
     }
 
-    /// Takes the next record.
+    /// Updates the tracker with the next record of the trace.
     pub fn take(&mut self, record: &Record) {
         match record.kind {
             Kind::Invoked { op, action } => {
-                self.open[usize::from(op.client.0)] = match action {
+                self.open_writes[usize::from(op.client.0)] = match action {
                     Action::Write { write, .. } => Some(write),
                     Action::Read { .. } => None,
                 };
             }
+            // A retry with an idempotency key stands for the earlier write.
             Kind::Recognised { op, earlier, .. } => {
-                let open = &mut self.open[usize::from(op.client.0)];
+                let open = &mut self.open_writes[usize::from(op.client.0)];
                 *open = open.and(Some(earlier));
             }
             Kind::Ended {
                 op,
                 outcome: Outcome::Written { .. },
             } => {
-                if let Some(write) = self.open[usize::from(op.client.0)].take() {
-                    self.write(write).told.get_or_insert(record.seq);
+                if let Some(write) = self.open_writes[usize::from(op.client.0)].take() {
+                    self.write_mut(write).ack.get_or_insert(record.seq);
                 }
             }
             Kind::Stored {
                 node, key, write, ..
             } => {
                 let leader = self.leaders[usize::from(node.0)];
-                let write = self.write(write);
+                let write = self.write_mut(write);
                 write.origin.get_or_insert((leader, key));
                 write.holders |= node.bit();
             }
             Kind::Crashed { node, disk_lost } => {
                 self.down |= node.bit();
-                self.fail(node, record.seq, disk_lost);
+                self.on_failure(node, record.seq, disk_lost);
             }
-            Kind::Restored { node, .. } => self.fail(node, record.seq, true),
+            Kind::Restored { node, .. } => self.on_failure(node, record.seq, true),
             Kind::Restarted { node } => self.down &= !node.bit(),
             _ => {}
         }
     }
 
-    /// The writes that no working region has, each with whether it comes back with its region's leader.
+    /// The acknowledged writes that no working region has, each with whether it comes back with its region's leader.
     pub fn writes(&self) -> Vec<(LostWrite, bool)> {
+        // A replica works if both it and its region's leader are up.
         let nodes = self.leaders.iter().zip(0..);
         let working = nodes.filter(|(leader, node)| self.down & (leader.bit() | 1 << node) == 0);
-        let working = working.fold(0, |all: u16, (_, node)| all | 1 << node);
-        // A region may get only the last of several writes to a key, which stands for the earlier ones.
-        let mut arrived = Vec::new();
+        let working = working.fold(0, |bits: u16, (_, node)| bits | 1 << node);
+        if working == 0 {
+            return Vec::new();
+        }
+        // A region may get only the last of several writes to a key, which stands for the earlier ones. So go newest first.
+        let mut replicated_origins = Vec::new();
         let mut stranded = Vec::new();
-        for write in self.writes.iter().rev().filter(|_| working != 0) {
-            let Some(origin @ (leader, _)) = write.origin.filter(|it| !arrived.contains(it)) else {
+        for write in self.writes.iter().rev() {
+            let Some(origin @ (leader, _)) = write.origin else {
                 continue;
             };
+            if replicated_origins.contains(&origin) {
+                continue;
+            }
             if write.holders & working != 0 {
-                arrived.push(origin);
-            } else if let Some(told) = write.told {
-                let at = self.failed[usize::from(leader.0)].max(told);
-                stranded.push((LostWrite { told, at }, write.holders != 0));
+                replicated_origins.push(origin);
+            } else if let Some(ack) = write.ack {
+                let at = self.last_failure[usize::from(leader.0)].max(ack);
+                let may_return = write.holders != 0;
+                stranded.push((LostWrite { told: ack, at }, may_return));
             }
         }
         stranded
@@ -134,19 +141,20 @@ impl Stranded {
             .count()
     }
 
-    fn fail(&mut self, node: NodeId, seq: Seq, loses_disk: bool) {
+    fn on_failure(&mut self, node: NodeId, seq: Seq, loses_disk: bool) {
         let leader = self.leaders[usize::from(node.0)];
-        self.failed[usize::from(leader.0)] = seq;
+        self.last_failure[usize::from(leader.0)] = seq;
         // If a write has left its region, the promise says whether it survives.
-        let is_own = |write: &&mut Write| write.origin.is_some_and(|(of, _)| of == leader);
+        let is_from_region =
+            |write: &&mut Write| write.origin.is_some_and(|(origin, _)| origin == leader);
         if loses_disk {
-            for write in self.writes.iter_mut().filter(is_own) {
+            for write in self.writes.iter_mut().filter(is_from_region) {
                 write.holders &= !node.bit();
             }
         }
     }
 
-    fn write(&mut self, write: WriteId) -> &mut Write {
+    fn write_mut(&mut self, write: WriteId) -> &mut Write {
         grown(&mut self.writes, write.0 as usize)
     }
 }

@@ -1,7 +1,6 @@
-//! Measures what a run cost its clients: latencies, losses, outages and stale reads. It needs only the
-//! records.
+//! Computes the metrics of a run from its trace: latencies, lost writes, outages and stale reads.
 //!
-//! Everything is measured as clients see it: a write counts as acknowledged when its client hears "done".
+//! Everything is measured as clients see it: a write counts as acknowledged when the acknowledgement reaches its client.
 //! Only outages are measured even if nobody writes: see [`outage`].
 
 use serde::{Deserialize, Serialize};
@@ -26,8 +25,7 @@ use outage::Outages;
 pub struct Metrics {
     /// How operations ended.
     pub operations: Operations,
-    /// The time from the beginning of a write until its client heard "done"; `None` if no write was
-    /// acknowledged.
+    /// The time from the beginning of a write to its acknowledgement; `None` if no write was acknowledged.
     pub write_latency_us: Option<Latency>,
     /// The time from the beginning of a read to its answer; `None` if no read was answered.
     pub read_latency_us: Option<Latency>,
@@ -42,8 +40,8 @@ pub struct Metrics {
     pub rto_ms: u64,
     /// How many values reads returned: one for each key, and siblings count as one.
     pub reads: u32,
-    /// How many of these values were stale. Before the read began, some client had heard "done" for a write
-    /// to the key, and nothing that the read returned equals or supersedes that write.
+    /// How many of these values were stale. Before the read began, a write to the key was acknowledged to some client, and nothing
+    /// that the read returned equals or supersedes that write.
     pub stale_reads: u32,
     /// How many reads began while a write to one of their keys was in flight.
     pub reads_during_writes: u32,
@@ -51,10 +49,9 @@ pub struct Metrics {
     pub outage_began_ms: Option<u64>,
     /// All outages together, in milliseconds, rounded up.
     pub without_service_ms: u64,
-    /// The longest time that writers waited for a "done", in milliseconds, rounded up. The wait begins
-    /// when a write is invoked, or at the last acknowledgement if another write was in flight then. It
-    /// ends with the next acknowledgement, or now. If a writer gives up, the wait still goes on. If all
-    /// goes well, this is the slowest write.
+    /// The longest time that writers waited for an acknowledgement, in milliseconds, rounded up. The wait begins when a write is
+    /// invoked, or at the last acknowledgement if another write was in flight then. It ends with the next acknowledgement, or now.
+    /// If a writer gives up, the wait still goes on. If all goes well, this is the slowest write.
     pub writers_waited_ms: u64,
 }
 
@@ -63,7 +60,7 @@ pub struct Metrics {
 pub struct Operations {
     /// Acknowledged, or answered.
     pub ok: u32,
-    /// They certainly had no effect. This includes reads whose session token no replica could satisfy.
+    /// Certainly without effect. This includes reads whose session token no replica could satisfy.
     pub refused: u32,
     /// No answer in time.
     pub unknown: u32,
@@ -82,41 +79,41 @@ pub struct Latency {
 
 /// Measures a run up to its cursor.
 pub fn measure_run(run: &dyn Run) -> Metrics {
-    let happened = &run.records()[..run.happened()];
-    measure_under(Some(run.scenario()), happened, run.violations(), run.now())
+    let records = &run.records()[..run.happened()];
+    measure_records(Some(run.scenario()), records, run.violations(), run.now())
 }
 
 /// Measures what has happened up to `now`, and ignores later violations.
 ///
 /// The records don't say which acknowledgement rule or quorum applied. So this finds outages only in systems
 /// with one leader, and only while there is none. [`measure_run`] finds all outages.
-pub fn measure(happened: &[Record], violations: &[Violation], now: SimTime) -> Metrics {
-    measure_under(None, happened, violations, now)
+pub fn measure(records: &[Record], violations: &[Violation], now: SimTime) -> Metrics {
+    measure_records(None, records, violations, now)
 }
 
-fn measure_under(
+fn measure_records(
     scenario: Option<&Scenario>,
-    happened: &[Record],
+    records: &[Record],
     violations: &[Violation],
     now: SimTime,
 ) -> Metrics {
     let mut meter = Meter::default();
-    meter.take(happened, |_, _| ());
+    meter.take(records, |_, _| ());
     let mut metrics = meter.finish(now);
     let lost = violations
         .iter()
         .filter(|violation| violation.promise == Promise::NoAckedWriteLost)
-        .filter(|violation| violation.at.index() < happened.len());
-    let crashes: Vec<Seq> = happened
+        .filter(|violation| violation.at.index() < records.len());
+    let crashes: Vec<Seq> = records
         .iter()
         .filter(|record| matches!(record.kind, Kind::Crashed { .. }))
         .map(|record| record.seq)
         .collect();
-    let loss = Loss::of(happened, &crashes, lost);
+    let loss = Loss::of(records, &crashes, lost);
     metrics.acked_writes_lost = loss.writes;
     metrics.rpo_ms = loss.goes_back_us().div_ceil(1000);
     let mut outages = Outages::default();
-    outages.take(happened, scenario);
+    outages.take(records, scenario);
     if let Some(longest) = outages.longest(now) {
         metrics.rto_ms = longest.us_until(now).div_ceil(1000);
         metrics.outage_began_ms = Some(longest.since.0 / 1000);
@@ -125,7 +122,7 @@ fn measure_under(
     metrics
 }
 
-/// What the meter learns from a record of a client.
+/// An event of a client, as the [`Meter`] reports it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Metered {
     /// A read returned a value for a key.
@@ -148,97 +145,101 @@ pub enum Metered {
 #[derive(Clone, Debug, Default)]
 pub struct Meter {
     metrics: Metrics,
-    open: Ordered<OpId, Open>,
-    writes_us: Vec<u64>,
-    reads_us: Vec<u64>,
+    open: Ordered<OpId, OpenOperation>,
+    write_latencies_us: Vec<u64>,
+    read_latencies_us: Vec<u64>,
     acknowledged: Acknowledged,
-    /// How many writes to each key are in flight.
-    writing: Ordered<KeyId, u32>,
-    /// How many writes are in flight.
-    writes: u32,
+    writes_in_flight_by_key: Ordered<KeyId, u32>,
+    writes_in_flight: u32,
     /// Since when a write has been waiting for an acknowledgement, with none in between.
-    wanted: Option<SimTime>,
-    waited_us: u64,
+    writers_waiting_since: Option<SimTime>,
+    longest_wait_us: u64,
 }
 
-/// An open operation.
 #[derive(Clone, Debug)]
-struct Open {
+struct OpenOperation {
     since: SimTime,
     action: Action,
 }
 
 impl Meter {
-    /// Takes the next records, and calls `tell` for each thing that it learns. A piece must contain all
+    /// Measures the next records, and calls `on_event` for each value read and each operation ended. A piece must contain all
     /// records of its last step, as the records of a run do after a `seek`.
-    pub fn take(&mut self, records: &[Record], mut tell: impl FnMut(&Record, Metered)) {
+    pub fn take(&mut self, records: &[Record], mut on_event: impl FnMut(&Record, Metered)) {
         let mut rest = records;
         while !rest.is_empty() {
-            let (what, others) = rest.split_at(together(rest));
-            if let Some(metered) = self.observe(what) {
-                tell(&what[0], metered);
+            let (group, later) = rest.split_at(together(rest));
+            if let Some(metered) = self.observe_group(group) {
+                on_event(&group[0], metered);
             }
-            rest = others;
+            rest = later;
         }
     }
 
-    fn observe(&mut self, what: &[Record]) -> Option<Metered> {
-        let record = &what[0];
+    /// Handles records that belong [`together`], such as the `Saw` records of a key's siblings.
+    fn observe_group(&mut self, group: &[Record]) -> Option<Metered> {
+        let record = &group[0];
         match record.kind {
             Kind::Invoked { op, action } => {
-                self.invoked(op, action, record.at);
+                self.on_invoked(op, action, record.at);
                 None
             }
             Kind::Saw { op, key, .. } => {
-                let newest = self.acknowledged.before_read(op.client, key);
-                let stale = newest.is_some_and(|newest| newest.is_missed_by(what));
+                let acked = self.acknowledged.before_read(op.client, key);
+                let stale = acked.is_some_and(|acked| acked.is_missed_by(group));
                 self.metrics.reads += 1;
                 self.metrics.stale_reads += u32::from(stale);
                 Some(Metered::Saw { stale })
             }
-            Kind::Ended { op, outcome } => Some(self.ended(op, outcome, record.at)),
+            Kind::Ended { op, outcome } => Some(self.on_ended(op, outcome, record.at)),
             _ => None,
         }
     }
 
-    fn invoked(&mut self, op: OpId, action: Action, at: SimTime) {
+    fn on_invoked(&mut self, op: OpId, action: Action, at: SimTime) {
         match action {
             Action::Write { key, .. } => {
-                *self.writing.or_insert(key, 0) += 1;
-                self.writes += 1;
-                self.wanted.get_or_insert(at);
+                *self.writes_in_flight_by_key.or_insert(key, 0) += 1;
+                self.writes_in_flight += 1;
+                self.writers_waiting_since.get_or_insert(at);
             }
             Action::Read { keys } => {
-                let writing = |key| self.writing.get(key).is_some_and(|writes| *writes > 0);
-                self.metrics.reads_during_writes += u32::from(keys.iter().any(writing));
+                let is_written = |key| {
+                    self.writes_in_flight_by_key
+                        .get(key)
+                        .is_some_and(|writes| *writes > 0)
+                };
+                self.metrics.reads_during_writes += u32::from(keys.iter().any(is_written));
                 self.acknowledged.begin_read(op.client, keys);
             }
         }
-        self.open.insert(op, Open { since: at, action });
+        self.open.insert(op, OpenOperation { since: at, action });
     }
 
-    fn ended(&mut self, op: OpId, outcome: Outcome, at: SimTime) -> Metered {
+    fn on_ended(&mut self, op: OpId, outcome: Outcome, at: SimTime) -> Metered {
         let open = self.open.remove(op).expect("what ends has begun");
-        let took_us = at.since_us(open.since);
+        let latency_us = at.since_us(open.since);
         if let Action::Write { key, .. } = open.action {
-            *self.writing.or_insert(key, 0) -= 1;
-            self.writes -= 1;
+            *self.writes_in_flight_by_key.or_insert(key, 0) -= 1;
+            self.writes_in_flight -= 1;
             if let Outcome::Written { version } = outcome {
                 self.acknowledged.insert(key, version, at);
-                let waited_us = self.wanted.map_or(0, |since| at.since_us(since));
-                self.waited_us = self.waited_us.max(waited_us);
-                self.wanted = (self.writes > 0).then_some(at);
+                let waited_us = self
+                    .writers_waiting_since
+                    .map_or(0, |since| at.since_us(since));
+                self.longest_wait_us = self.longest_wait_us.max(waited_us);
+                self.writers_waiting_since = (self.writes_in_flight > 0).then_some(at);
             }
         }
         let operations = &mut self.metrics.operations;
         match outcome {
             Outcome::Written { .. } => {
                 operations.ok += 1;
-                self.writes_us.push(took_us);
+                self.write_latencies_us.push(latency_us);
             }
             Outcome::Answered => {
                 operations.ok += 1;
-                self.reads_us.push(took_us);
+                self.read_latencies_us.push(latency_us);
             }
             Outcome::Refused | Outcome::PositionLost => operations.refused += 1,
             Outcome::Unknown => operations.unknown += 1,
@@ -251,21 +252,23 @@ impl Meter {
     }
 
     fn finish(mut self, now: SimTime) -> Metrics {
-        let waited_us = self.wanted.map_or(0, |since| now.since_us(since));
-        self.metrics.writers_waited_ms = self.waited_us.max(waited_us).div_ceil(1000);
+        let waited_us = self
+            .writers_waiting_since
+            .map_or(0, |since| now.since_us(since));
+        self.metrics.writers_waited_ms = self.longest_wait_us.max(waited_us).div_ceil(1000);
         self.metrics.operations.pending = self.open.len() as u32;
-        self.metrics.write_latency_us = latency(self.writes_us);
-        self.metrics.read_latency_us = latency(self.reads_us);
+        self.metrics.write_latency_us = latency(self.write_latencies_us);
+        self.metrics.read_latency_us = latency(self.read_latencies_us);
         self.metrics
     }
 }
 
 /// The latency of operations that took these times; `None` if there are none.
-pub fn latency(mut us: Vec<u64>) -> Option<Latency> {
-    sort_by_key(&mut us, |us| (0, *us));
-    let count = us.len();
+pub fn latency(mut latencies_us: Vec<u64>) -> Option<Latency> {
+    sort_by_key(&mut latencies_us, |us| (0, *us));
+    let count = latencies_us.len();
     // The smallest value that at least `percent` percent of the values do not exceed.
-    let nearest_rank = |percent: usize| us[(count * percent).div_ceil(100) - 1];
+    let nearest_rank = |percent: usize| latencies_us[(count * percent).div_ceil(100) - 1];
     (count > 0).then(|| Latency {
         p50: nearest_rank(50),
         p99: nearest_rank(99),
@@ -278,16 +281,12 @@ impl Loss {
     pub fn of<'a>(
         records: &[Record],
         crashes: &[Seq],
-        lost: impl Iterator<Item = &'a Violation>,
+        violations: impl Iterator<Item = &'a Violation>,
     ) -> Loss {
-        let lost = Vec::from_iter(lost.map(|violation| {
+        let lost = Vec::from_iter(violations.map(|violation| {
             let mut evidence = violation.evidence.iter().map(|seq| &records[seq.index()]);
-            (
-                evidence
-                    .find(|record| is_acknowledgement(record))
-                    .map(Acknowledgement::of),
-                violation.at,
-            )
+            let ack = evidence.find(|record| is_acknowledgement(record));
+            (ack.map(Acknowledgement::of), violation.at)
         }));
         let end = lost.iter().map(|(_, at)| at.index()).max().unwrap_or(0);
         let cuts = records

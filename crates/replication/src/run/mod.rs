@@ -1,4 +1,7 @@
-//! A run for screens, the command line and workers: plain data, the same for every protocol.
+//! A simulated run with a cursor that can move back and forth in time.
+//!
+//! [`open`] picks the protocol that a scenario names. The [`Run`] trait hides that choice, and returns only plain data. The web app,
+//! the command line and workers all use it.
 
 pub(crate) mod notes;
 pub mod session;
@@ -64,7 +67,7 @@ pub trait Run {
     /// The scenario.
     fn scenario(&self) -> &Arc<Scenario>;
 
-    /// Its seed.
+    /// The seed of the run's random draws.
     fn seed(&self) -> u64;
 
     /// The cursor.
@@ -74,10 +77,10 @@ pub trait Run {
     /// run.
     fn seek(&mut self, to: SimTime);
 
-    /// Runs a few events beyond what is known. The cursor stays. Returns the moment up to which the run is known
-    /// then.
+    /// Simulates about `events` more events beyond the known records, without moving the cursor. Returns the time up to which the
+    /// run is then known.
     ///
-    /// A long run takes a while. With this, a screen can make it in short pieces.
+    /// A long run takes a while. With this, a user interface can simulate it in short pieces.
     fn look_ahead(&mut self, events: u32) -> SimTime;
 
     /// Why and when the run ends, if that is already known.
@@ -95,10 +98,10 @@ pub trait Run {
     /// All known violations, in order, including those after the cursor.
     fn violations(&self) -> &[Violation];
 
-    /// How a promise stands at the cursor. It is unknown if the scenario does not [watch](Scenario::watches) it.
+    /// The verdict on a promise at the cursor. It is unknown if the scenario does not [watch](Scenario::watches) the promise.
     fn verdict(&self, promise: Promise) -> Verdict;
 
-    /// How a promise stands at the end of the known records.
+    /// The verdict on a promise at the end of the known records.
     fn foreseen(&self, promise: Promise) -> Verdict;
 
     /// The settings in force at the cursor.

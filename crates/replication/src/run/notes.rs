@@ -1,4 +1,5 @@
-//! Finds out whether a replica notes too little for the monitors. [`crate::custom`] says what it must note.
+//! Detects a user's replica that *notes* too little: it does not add the trace records that the monitors need.
+//! [`crate::custom`] lists those records.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -7,7 +8,7 @@ use crate::promise::Promise;
 use crate::trace::{Action, Kind, Outcome, Record};
 
 /// The promises that need only what clients did and saw. The engine records that, whatever a replica notes.
-pub(crate) const ABOUT_CLIENTS: &[Promise] = &[
+pub(crate) const CLIENT_PROMISES: &[Promise] = &[
     Promise::ReadYourWrites,
     Promise::MonotonicReads,
     Promise::ConsistentPrefix,
@@ -16,20 +17,20 @@ pub(crate) const ABOUT_CLIENTS: &[Promise] = &[
     Promise::NoStaleRefill,
 ];
 
-/// The first write that a client has seen or heard "done" for, and that no replica has noted.
+/// The first write that a client has read or had acknowledged, and that no replica has noted.
 pub(super) fn unnoted_write(records: &[Record]) -> Option<WriteId> {
-    let mut invoked = BTreeMap::new();
+    let mut write_by_op = BTreeMap::new();
     let (mut known_to_clients, mut noted) = (BTreeSet::new(), BTreeSet::new());
     for record in records {
         match record.kind {
             Kind::Invoked {
                 op,
                 action: Action::Write { write, .. },
-            } => _ = invoked.insert(op, write),
+            } => _ = write_by_op.insert(op, write),
             Kind::Ended {
                 op,
                 outcome: Outcome::Written { .. },
-            } => known_to_clients.extend(invoked.remove(&op)),
+            } => known_to_clients.extend(write_by_op.remove(&op)),
             Kind::Saw { held, .. } => known_to_clients.extend(held.write),
             Kind::Stored { write, .. }
             | Kind::Appended {

@@ -1,4 +1,5 @@
-//! A run with a cursor: it moves forward by running, and backward from the nearest checkpoint.
+//! The implementation of [`Run`]. The cursor moves forward by stepping a [`World`], and backward by replaying from the nearest
+//! checkpoint, which is an earlier clone of that world.
 
 use std::mem;
 use std::sync::Arc;
@@ -15,7 +16,7 @@ use crate::view::{BackupView, ClientView, End, LinkView, NodeView, TimerView, Un
 
 /// A run of one protocol.
 ///
-/// Its verdicts hold only if the replica notes all that the monitors need, and [`Session::missing_notes`] finds only some
+/// The verdicts hold only if the replica notes all that the monitors need, and [`Session::missing_notes`] finds only some
 /// gaps. So judge a replica of your own with [`crate::custom`].
 #[derive(Debug)]
 pub struct Session<R: Replica> {
@@ -26,7 +27,8 @@ pub struct Session<R: Replica> {
     world: World<R>,
     /// The world at the end of the known records, if the cursor has left it or was never there.
     furthest: Option<Box<World<R>>>,
-    known: Known,
+    trace: Trace,
+    /// The monitors, which check the promises.
     watch: Watch,
     ended: Option<(End, SimTime)>,
     /// Copies of the world at earlier moments, in order. The first is the start.
@@ -35,20 +37,20 @@ pub struct Session<R: Replica> {
     spacing: u32,
 }
 
-/// All that is known to happen.
+/// Everything that was simulated so far, including what lies after the cursor.
 #[derive(Debug, Default)]
-struct Known {
+struct Trace {
     records: Vec<Record>,
     details: Vec<Detail>,
 }
 
-impl Sink for Known {
+impl Sink for Trace {
     fn record(&mut self, record: &Record) {
         self.records.push(*record);
     }
 
     fn detail(&mut self, detail: &Detail) {
-        // A step after the last known record may be made twice.
+        // A step after the last known record may be simulated twice.
         if detail.number as usize == self.details.len() {
             self.details.push(detail.clone());
         }
@@ -56,26 +58,26 @@ impl Sink for Known {
 }
 
 /// The first value of `spacing`. Replaying this many records takes a few milliseconds.
-const SPACING: u32 = 1024;
+const INITIAL_SPACING: u32 = 1024;
 /// The largest number of checkpoints. Beyond it, every other one is deleted and the spacing doubles.
-const CHECKPOINTS: usize = 64;
+const CHECKPOINTS_MAX: usize = 64;
 
 impl<R: Replica> Session<R> {
     /// A run at its start.
     pub fn open(scenario: Arc<Scenario>, seed: u64) -> Self {
         let mut world = World::new(Arc::clone(&scenario), seed);
-        let mut known = Known::default();
-        world.start(&mut known);
+        let mut trace = Trace::default();
+        world.start(&mut trace);
         let mut session = Session {
             seed,
             cursor: SimTime::ZERO,
             checkpoints: vec![world.clone()],
             world,
             furthest: None,
-            known,
+            trace,
             watch: Watch::new(&scenario),
             ended: None,
-            spacing: SPACING,
+            spacing: INITIAL_SPACING,
             scenario,
         };
         session.run_to(SimTime::ZERO);
@@ -87,8 +89,8 @@ impl<R: Replica> Session<R> {
         &self.world
     }
 
-    /// A message if the records up to the cursor show that the replica notes too little. Then no promise that depends on
-    /// notes is called kept. `None` does not prove that the notes are complete.
+    /// Returns a message if the records up to the cursor show that the replica notes (records) too little for the monitors. Then no
+    /// promise that depends on notes is called kept. `None` does not prove that the notes are complete.
     pub fn missing_notes(&self) -> Option<String> {
         let write = self.unnoted_write(self.world.records() as usize)?;
         Some(format!(
@@ -98,19 +100,19 @@ impl<R: Replica> Session<R> {
         ))
     }
 
-    fn unnoted_write(&self, happened: usize) -> Option<WriteId> {
+    fn unnoted_write(&self, record_count: usize) -> Option<WriteId> {
         if R::IS_BUILT_IN {
             return None;
         }
-        notes::unnoted_write(&self.known.records[..happened])
+        notes::unnoted_write(&self.trace.records[..record_count])
     }
 
     /// The verdict after this many records. Disks of which nothing is noted look equal and safe, which proves nothing.
-    fn verdict_after(&self, promise: Promise, happened: usize) -> Verdict {
-        let verdict = self.watch.verdict(promise, happened);
+    fn verdict_after(&self, promise: Promise, record_count: usize) -> Verdict {
+        let verdict = self.watch.verdict(promise, record_count);
         let relies_on_notes =
-            verdict.state != State::Broken && !notes::ABOUT_CLIENTS.contains(&promise);
-        if relies_on_notes && self.unnoted_write(happened).is_some() {
+            verdict.state != State::Broken && !notes::CLIENT_PROMISES.contains(&promise);
+        if relies_on_notes && self.unnoted_write(record_count).is_some() {
             return Verdict::UNKNOWN;
         }
         verdict
@@ -124,29 +126,29 @@ impl<R: Replica> Session<R> {
         if self.world.ended().is_some() {
             self.cursor = to.min(self.world.now());
         }
-        self.learn();
+        self.update_end_and_monitors();
     }
 
-    /// Call this when the world has gone on.
-    fn learn(&mut self) {
+    /// Called after the world has advanced.
+    fn update_end_and_monitors(&mut self) {
         if let Some(end) = self.world.ended() {
             self.ended = Some((end, self.world.now()));
         }
-        self.watch.observe(&self.known.records, &self.scenario);
+        self.watch.observe(&self.trace.records, &self.scenario);
     }
 
     fn step(&mut self) {
-        let known = self.world.records() as usize;
-        if known < self.known.records.len() {
+        let record_count = self.world.records() as usize;
+        if record_count < self.trace.records.len() {
             // These records are already known, and a replay gives the same ones.
             self.world.step(&mut ());
         } else {
-            self.world.step(&mut self.known);
+            self.world.step(&mut self.trace);
         }
-        let last = self.checkpoints.last().map_or(0, World::records);
-        if self.world.records() >= last + self.spacing {
+        let last_checkpoint = self.checkpoints.last().map_or(0, World::records);
+        if self.world.records() >= last_checkpoint + self.spacing {
             self.checkpoints.push(self.world.clone());
-            if self.checkpoints.len() > CHECKPOINTS {
+            if self.checkpoints.len() > CHECKPOINTS_MAX {
                 let mut number = 0;
                 self.checkpoints.retain(|_| {
                     number += 1;
@@ -159,7 +161,7 @@ impl<R: Replica> Session<R> {
 
     /// Whether a world is at the end of the known records.
     fn is_furthest(&self, world: &World<R>) -> bool {
-        world.records() as usize == self.known.records.len()
+        world.records() as usize == self.trace.records.len()
     }
 
     /// The last checkpoint at which nothing after `to` has happened.
@@ -187,15 +189,16 @@ impl<R: Replica + 'static> Run for Session<R> {
         let nearest = self.checkpoint_before(to);
         if to < self.cursor || nearest.records() > self.world.records() {
             let nearest = nearest.clone();
-            let left = mem::replace(&mut self.world, nearest);
-            if self.is_furthest(&left) {
-                self.furthest = Some(Box::new(left));
+            let previous = mem::replace(&mut self.world, nearest);
+            if self.is_furthest(&previous) {
+                self.furthest = Some(Box::new(previous));
             }
         }
-        // One that has ended may know the end earlier than a run that only comes to this moment.
-        let is_on_the_way =
+        // Skip ahead to the furthest world if it is on the way. Not if it has ended: it may know of the end earlier than a run that
+        // only gets to this time.
+        let is_before_target =
             |world: &mut Box<World<R>>| world.ended().is_none() && world.now() <= to;
-        let furthest = self.furthest.take_if(is_on_the_way);
+        let furthest = self.furthest.take_if(is_before_target);
         if let Some(furthest) = furthest.filter(|world| world.records() > self.world.records()) {
             self.world = *furthest;
         }
@@ -212,23 +215,23 @@ impl<R: Replica + 'static> Run for Session<R> {
                 Box::new(self.checkpoints[self.checkpoints.len() - 1].clone())
             }
         });
-        let here = mem::replace(&mut self.world, *furthest);
-        let mut left = events;
+        let at_cursor = mem::replace(&mut self.world, *furthest);
+        let mut remaining = events;
         // The monitors need all records of a moment at once.
-        let goes_on = |world: &World<R>, left| {
-            left > 0 || world.next_at().is_some_and(|at| at <= world.now())
+        let should_step = |world: &World<R>, remaining| {
+            remaining > 0 || world.next_at().is_some_and(|at| at <= world.now())
         };
-        while self.world.ended().is_none() && goes_on(&self.world, left) {
+        while self.world.ended().is_none() && should_step(&self.world, remaining) {
             self.step();
-            left = left.saturating_sub(1);
+            remaining = remaining.saturating_sub(1);
         }
-        self.learn();
-        let known = match self.world.ended() {
+        self.update_end_and_monitors();
+        let known_until = match self.world.ended() {
             Some(_) => SimTime(u64::MAX),
             None => self.world.now(),
         };
-        self.furthest = Some(Box::new(mem::replace(&mut self.world, here)));
-        known
+        self.furthest = Some(Box::new(mem::replace(&mut self.world, at_cursor)));
+        known_until
     }
 
     fn ended(&self) -> Option<(End, SimTime)> {
@@ -236,11 +239,11 @@ impl<R: Replica + 'static> Run for Session<R> {
     }
 
     fn records(&self) -> &[Record] {
-        &self.known.records
+        &self.trace.records
     }
 
     fn details(&self) -> &[Detail] {
-        &self.known.details
+        &self.trace.details
     }
 
     fn happened(&self) -> usize {
@@ -256,7 +259,7 @@ impl<R: Replica + 'static> Run for Session<R> {
     }
 
     fn foreseen(&self, promise: Promise) -> Verdict {
-        self.verdict_after(promise, self.known.records.len())
+        self.verdict_after(promise, self.trace.records.len())
     }
 
     fn settings(&self) -> &Settings {
@@ -296,9 +299,9 @@ impl<R: Replica + 'static> Run for Session<R> {
     }
 
     fn fork(&self, scenario: Arc<Scenario>) -> Box<dyn Run> {
-        let records = self.known.records[..self.happened()].to_vec();
-        let details = self.known.details[..self.world.details()].to_vec();
-        let past = self
+        let records = self.trace.records[..self.happened()].to_vec();
+        let details = self.trace.details[..self.world.details()].to_vec();
+        let past_checkpoints = self
             .checkpoints
             .iter()
             .filter(|world| world.records() <= self.world.records());
@@ -307,12 +310,12 @@ impl<R: Replica + 'static> Run for Session<R> {
         Box::new(Session {
             seed: self.seed,
             cursor: self.cursor,
-            checkpoints: past
+            checkpoints: past_checkpoints
                 .map(|world| world.under(Arc::clone(&scenario)))
                 .collect(),
             world: self.world.under(Arc::clone(&scenario)),
             furthest: None,
-            known: Known { records, details },
+            trace: Trace { records, details },
             watch,
             ended: None,
             spacing: self.spacing,

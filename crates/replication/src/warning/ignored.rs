@@ -1,4 +1,5 @@
-//! Entries of `script` and `deliveries` that did not do what they say. Only the records of a run can show that.
+//! Warns about entries of `script` and `deliveries` that have no effect: a promotion that does not happen, or a dropped, delayed
+//! or timed message that does not exist. Only the records of a run can show that.
 
 use std::ops::Range;
 use std::sync::Arc;
@@ -11,13 +12,13 @@ use crate::scenario::{Delivery, Intervention, Promotion, Scenario, Scripted};
 use crate::trace::{Kind, Record};
 
 /// How many failure timeouts a change of leader may take. What happens later has another cause.
-const TIMEOUTS: u64 = 4;
+const PROMOTION_TIMEOUTS_MAX: u64 = 4;
 /// No further seed is tried once the runs have had this many records.
 const RECORDS_MAX: usize = 500_000;
-/// How many entries are named.
-const NAMED_MAX: usize = 5;
+/// The most entries that get a warning of their own.
+const WARNINGS_MAX: usize = 5;
 
-/// The entries that none of these runs obeys. None if a run has more events than `events_max`.
+/// Warnings for the entries that have no effect under any of these seeds. Empty if a run has more events than `events_max`.
 pub(super) fn in_all_runs(scenario: &Scenario, seeds: Range<u64>, events_max: u32) -> Vec<Warning> {
     let depends_on_the_run = |entry: &Scripted| {
         use Intervention::{Delay, Drop, Promote};
@@ -27,31 +28,36 @@ pub(super) fn in_all_runs(scenario: &Scenario, seeds: Range<u64>, events_max: u3
         return Vec::new();
     }
     let scenario = Arc::new(scenario.clone());
-    let (mut always, mut records) = (None::<Vec<Warning>>, 0);
+    let (mut ignored_in_all, mut record_count) = (None::<Vec<Warning>>, 0);
     for seed in seeds {
         let mut run = run::open(Arc::clone(&scenario), seed);
         run.look_ahead(events_max);
         let Some((_, end)) = run.ended() else {
             return Vec::new();
         };
-        let now = in_run(&scenario, run.records(), end);
-        let always = always.get_or_insert_with(|| now.clone());
-        always.retain(|one| now.iter().any(|other| other.pointer == one.pointer));
-        records += run.records().len();
-        if always.is_empty() || records >= RECORDS_MAX {
+        let ignored = in_run(&scenario, run.records(), end);
+        let ignored_in_all = ignored_in_all.get_or_insert_with(|| ignored.clone());
+        ignored_in_all.retain(|kept| {
+            ignored
+                .iter()
+                .any(|warning| warning.pointer == kept.pointer)
+        });
+        record_count += run.records().len();
+        if ignored_in_all.is_empty() || record_count >= RECORDS_MAX {
             break;
         }
     }
-    let mut always = always.unwrap_or_default();
-    if always.len() > NAMED_MAX {
-        let more = always.len() - NAMED_MAX;
-        let said = format!("Like these, {more} more did not take effect.");
-        always.truncate(NAMED_MAX);
-        always.push(Warning::new(WarningKind::NoEffect, "", said));
+    let mut ignored_in_all = ignored_in_all.unwrap_or_default();
+    if ignored_in_all.len() > WARNINGS_MAX {
+        let more = ignored_in_all.len() - WARNINGS_MAX;
+        let message = format!("Like these, {more} more did not take effect.");
+        ignored_in_all.truncate(WARNINGS_MAX);
+        ignored_in_all.push(Warning::new(WarningKind::NoEffect, "", message));
     }
-    always
+    ignored_in_all
 }
 
+/// Warnings for the entries that have no effect in one run, which ends at `end`.
 fn in_run(scenario: &Scenario, records: &[Record], end: SimTime) -> Vec<Warning> {
     let mut ignored = Vec::new();
     let mut add = |list: &str, number: usize, says: Option<String>| {
@@ -60,33 +66,37 @@ fn in_run(scenario: &Scenario, records: &[Record], end: SimTime) -> Vec<Warning>
             Warning::new(WarningKind::NoEffect, &pointer, format!("{pointer} {says}"))
         }));
     };
-    let mut changes: Vec<&Record> = Vec::new();
-    changes.extend(records.iter().filter(|record| is_about_roles(record.kind)));
-    let mut orders =
-        (0..changes.len()).filter(|at| matches!(changes[*at].kind, Kind::Ordered { .. }));
+    let affects_roles = |record: &&Record| affects_leadership(record.kind);
+    let role_records: Vec<&Record> = records.iter().filter(affects_roles).collect();
+    // The nth `Ordered` record belongs to the nth `promote` entry.
+    let mut orders = (0..role_records.len())
+        .filter(|index| matches!(role_records[*index].kind, Kind::Ordered { .. }));
     for entry in scenario.script.iter().take_while(|entry| entry.at < end) {
         let says = match entry.does {
             Intervention::Promote { node, forced } => orders.next().and_then(|order| {
-                let (before, after) = changes.split_at(order + 1);
+                let (before, after) = role_records.split_at(order + 1);
                 let forced = forced || scenario.settings_at(entry.at).options.forces_promote;
-                let why = not_promoted(scenario, entry.at, node, forced, before, after)?;
+                let why = why_not_promoted(scenario, entry.at, node, forced, before, after)?;
                 let node = scenario.names.node(node);
                 Some(format!("does not make {node} the leader: {why}."))
             }),
             _ if entry.does == Intervention::NOTHING => None,
-            Intervention::Drop(_) | Intervention::Delay { .. } => no_message(entry, records),
+            Intervention::Drop(_) | Intervention::Delay { .. } => missed_message(entry, records),
             _ => None,
         };
         add("script", entry.entry.into(), says);
     }
-    for (number, says) in undelivered(scenario, records).into_iter().enumerate() {
+    for (number, says) in ignored_deliveries(scenario, records)
+        .into_iter()
+        .enumerate()
+    {
         add("deliveries", number, says);
     }
     ignored
 }
 
 /// Whether a record changes who leads, or who could.
-fn is_about_roles(kind: Kind) -> bool {
+fn affects_leadership(kind: Kind) -> bool {
     matches!(
         kind,
         Kind::Ordered { .. }
@@ -99,41 +109,42 @@ fn is_about_roles(kind: Kind) -> bool {
     )
 }
 
-/// What is known of a node at some moment.
+/// The status of a node after some records.
 #[derive(Default)]
-struct Standing {
+struct NodeStatus {
     /// The partitions that it leads, as bits.
-    leads: u16,
+    led_partitions: u16,
     is_down: bool,
     is_paused: bool,
 }
 
-impl Standing {
-    fn after(records: &[&Record], of: NodeId) -> Self {
-        let mut it = Standing::default();
+impl NodeStatus {
+    fn after(records: &[&Record], subject: NodeId) -> Self {
+        let mut status = NodeStatus::default();
         for record in records {
             match record.kind {
                 Kind::Promoted {
                     node, partition, ..
-                } if node == of => it.leads |= 1 << partition.0,
+                } if node == subject => status.led_partitions |= 1 << partition.0,
                 Kind::SteppedDown {
                     node, partition, ..
-                } if node == of => it.leads &= !(1 << partition.0),
-                Kind::Crashed { node, .. } if node == of => {
-                    (it.leads, it.is_down, it.is_paused) = (0, true, false);
+                } if node == subject => status.led_partitions &= !(1 << partition.0),
+                Kind::Crashed { node, .. } if node == subject => {
+                    (status.led_partitions, status.is_down, status.is_paused) = (0, true, false);
                 }
-                Kind::Restarted { node } if node == of => it.is_down = false,
-                Kind::Paused { node } if node == of => it.is_paused = true,
-                Kind::Resumed { node } if node == of => it.is_paused = false,
+                Kind::Restarted { node } if node == subject => status.is_down = false,
+                Kind::Paused { node } if node == subject => status.is_paused = true,
+                Kind::Resumed { node } if node == subject => status.is_paused = false,
                 _ => {}
             }
         }
-        it
+        status
     }
 }
 
-/// Why an order did not make a replica the leader. `None` if it did.
-fn not_promoted(
+/// Why a `promote` entry did not make `node` the leader. `None` if it did. `before` are the records about leadership up to
+/// and including the order, and `after` the later ones.
+fn why_not_promoted(
     scenario: &Scenario,
     at: SimTime,
     node: NodeId,
@@ -142,15 +153,15 @@ fn not_promoted(
     after: &[&Record],
 ) -> Option<&'static str> {
     let structure = &scenario.structure;
-    let it = Standing::after(before, node);
-    let manager = structure.manager().map(|id| Standing::after(before, id));
-    let leads_all = it.leads.count_ones() == u32::from(structure.partitions);
-    let elects = structure.promotion == Promotion::Majority;
+    let candidate = NodeStatus::after(before, node);
+    let manager = structure.manager().map(|id| NodeStatus::after(before, id));
+    let leads_all = candidate.led_partitions.count_ones() == u32::from(structure.partitions);
+    let has_elections = structure.promotion == Promotion::Majority;
     // A request for votes, or a manager's message, can still succeed much later.
     let (why, may_take_long) = match manager {
         _ if leads_all => ("it leads already", false),
-        _ if it.is_down => ("it is down", forced && !elects),
-        _ if it.is_paused => ("it is paused", forced && !elects),
+        _ if candidate.is_down => ("it is down", forced && !has_elections),
+        _ if candidate.is_paused => ("it is paused", forced && !has_elections),
         Some(manager) if manager.is_down || manager.is_paused => {
             ("the failover manager is not running", !forced)
         }
@@ -158,22 +169,22 @@ fn not_promoted(
             "without “forced”, a leader has to hand over to it within “failure_timeout_ms”",
             false,
         ),
-        _ if elects => ("it only asks for votes, and no majority elects it", true),
+        _ if has_elections => ("it only asks for votes, and no majority elects it", true),
         _ => (
             "the failover manager can’t reach it, or it is not in the in-sync set",
             true,
         ),
     };
-    let set = scenario.script.iter().map(|entry| match &entry.does {
+    let changed_timeouts_us = scenario.script.iter().map(|entry| match &entry.does {
         Intervention::Set(settings) => settings.failure_timeout_us,
         _ => 0,
     });
-    let timeout_us = set.fold(scenario.settings.failure_timeout_us, u64::max);
-    let soon = at.after_us(TIMEOUTS * timeout_us);
+    let timeout_us = changed_timeouts_us.fold(scenario.settings.failure_timeout_us, u64::max);
+    let deadline = at.after_us(PROMOTION_TIMEOUTS_MAX * timeout_us);
     for record in after {
         match record.kind {
-            _ if record.at > soon && !may_take_long => break,
-            Kind::Ordered { node: again, .. } if again == node && record.at > soon => break,
+            _ if record.at > deadline && !may_take_long => break,
+            Kind::Ordered { node: ordered, .. } if ordered == node && record.at > deadline => break,
             Kind::Promoted { node: leader, .. } if leader == node => return None,
             _ => {}
         }
@@ -181,47 +192,55 @@ fn not_promoted(
     Some(why)
 }
 
-/// Words if a `drop` or a `delay` has found no message.
-fn no_message(entry: &Scripted, records: &[Record]) -> Option<String> {
-    let from = records.partition_point(|record| record.at < entry.at);
-    let mut then = records[from..]
+/// The explanation if a `drop` or a `delay` has found no message.
+fn missed_message(entry: &Scripted, records: &[Record]) -> Option<String> {
+    let start = records.partition_point(|record| record.at < entry.at);
+    let mut simultaneous = records[start..]
         .iter()
         .take_while(|record| record.at == entry.at);
-    let has_hit = then.any(|record| match entry.does {
+    let has_effect = simultaneous.any(|record| match entry.does {
         Intervention::Drop(_) => matches!(record.kind, Kind::Dropped),
         _ => matches!(record.kind, Kind::Delayed { .. }),
     });
     let says = "has no effect: no such message is on the wire at that moment.";
-    (!has_hit).then(|| says.to_owned())
+    (!has_effect).then(|| says.to_owned())
 }
 
-/// For each entry of `deliveries`: words if it has decided nothing.
-fn undelivered(scenario: &Scenario, records: &[Record]) -> Vec<Option<String>> {
+/// For each entry of `deliveries`: the explanation if it has no effect.
+fn ignored_deliveries(scenario: &Scenario, records: &[Record]) -> Vec<Option<String>> {
     let deliveries = &scenario.deliveries;
     // For each entry: the number of the last such message, and whether the one that it names is lost.
     let mut seen = vec![(0, false); deliveries.len()];
     for (_, sent) in Delivery::of_each_sent(records) {
-        for (one, (count, is_lost)) in deliveries.iter().zip(&mut seen) {
-            if (one.from, one.to, one.message) == (sent.from, sent.to, sent.message) {
+        for (delivery, (count, is_lost)) in deliveries.iter().zip(&mut seen) {
+            if (delivery.from, delivery.to, delivery.message) == (sent.from, sent.to, sent.message)
+            {
                 *count = sent.number;
-                *is_lost |= one.number == sent.number && sent.arrives.is_none();
+                *is_lost |= delivery.number == sent.number && sent.arrives.is_none();
             }
         }
     }
     let name = |place| scenario.names.place(place);
-    let all = deliveries.iter().zip(seen).map(|(one, (count, is_lost))| {
-        let (from, to, message) = (name(one.from), name(one.to), one.message.name());
-        let why = match count {
-            0 => format!("{from} sends no “{message}” to {to}"),
-            _ if count < one.number => {
-                format!("the last “{message}” from {from} to {to} is number {count}")
-            }
-            _ if is_lost && one.arrives.is_some() => "the link is cut".to_owned(),
-            _ => return None,
-        };
-        Some(format!("has no effect: {why}."))
-    });
-    all.collect()
+    let explanations = deliveries
+        .iter()
+        .zip(seen)
+        .map(|(delivery, (count, is_lost))| {
+            let (from, to, message) = (
+                name(delivery.from),
+                name(delivery.to),
+                delivery.message.name(),
+            );
+            let why = match count {
+                0 => format!("{from} sends no “{message}” to {to}"),
+                _ if count < delivery.number => {
+                    format!("the last “{message}” from {from} to {to} is number {count}")
+                }
+                _ if is_lost && delivery.arrives.is_some() => "the link is cut".to_owned(),
+                _ => return None,
+            };
+            Some(format!("has no effect: {why}."))
+        });
+    explanations.collect()
 }
 
 #[cfg(test)]

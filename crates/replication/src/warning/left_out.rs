@@ -1,4 +1,7 @@
-//! Where a scenario asks about something that its preset does not model. A verdict then says little about the real system.
+//! Warns where a scenario depends on behaviour of a real system (Kafka, Redis, Patroni…) that its preset does not model. A verdict
+//! then says little about that system.
+//!
+//! Each check looks for one such gap. In its message, "here" means in the simulation.
 
 use super::{Warning, WarningKind};
 use crate::primitives::ids::Place;
@@ -8,33 +11,33 @@ use crate::scenario::{
     Target, Winner, fields,
 };
 
-/// What the scenario shows of a limit: the setting to look at, and what to know about it.
-type Limit = Option<(&'static str, String)>;
+/// The result of a check, if the scenario runs into its gap: the JSON pointer of the relevant setting, and the message.
+type ModelGap = Option<(&'static str, String)>;
 
 pub(super) fn all(scenario: &Scenario) -> impl Iterator<Item = Warning> {
-    let limits = [
+    let checks = [
         power_cut,
-        hand_over,
+        planned_handover,
         lock_times,
-        wait,
+        redis_wait,
         old_lease,
         restarted_leader,
         group_disks,
         key_order,
     ];
-    limits.into_iter().filter_map(move |limit| {
-        let (pointer, said) = limit(scenario)?;
-        Some(Warning::new(WarningKind::LeftOut, pointer, said))
+    checks.into_iter().filter_map(move |check| {
+        let (pointer, message) = check(scenario)?;
+        Some(Warning::new(WarningKind::LeftOut, pointer, message))
     })
 }
 
 /// The promises that the real system can break here in a way that the model leaves out. So a run that keeps one of them
 /// shows nothing.
 pub fn beyond_the_model(scenario: &Scenario) -> Vec<Promise> {
-    let loses_writes = hand_over(scenario).or(group_disks(scenario));
+    let loses_writes = planned_handover(scenario).or(group_disks(scenario));
     let has_two_leaders = restarted_leader(scenario).is_some();
     let reorders = key_order(scenario).is_some();
-    let all = [
+    let promises = [
         (Promise::MonotonicWrites, reorders),
         (Promise::WritesFollowReads, reorders),
         (Promise::ConsistentPrefix, reorders),
@@ -46,8 +49,8 @@ pub fn beyond_the_model(scenario: &Scenario) -> Vec<Promise> {
         (Promise::OneLeaderAtATime, has_two_leaders),
         (Promise::Linearizable, old_lease(scenario).is_some()),
     ];
-    let met = all.into_iter().filter(|(_, is_met)| *is_met);
-    met.map(|(promise, _)| promise).collect()
+    let affected = promises.into_iter().filter(|(_, is_affected)| *is_affected);
+    affected.map(|(promise, _)| promise).collect()
 }
 
 /// Whether a verdict is "unsure": the model has kept the promise, but that is [`beyond_the_model`].
@@ -56,24 +59,31 @@ pub fn is_unsure(scenario: &Scenario, promise: Promise, state: State) -> bool {
     matches!(state, State::Kept | State::AtRisk) && beyond_the_model(scenario).contains(&promise)
 }
 
-fn count(scenario: &Scenario, is_it: fn(&Intervention) -> bool) -> usize {
+fn count_entries(scenario: &Scenario, is_match: fn(&Intervention) -> bool) -> usize {
     let script = scenario.script.iter();
-    script.filter(|entry| is_it(&entry.does)).count()
+    script.filter(|entry| is_match(&entry.does)).count()
 }
 
-fn is_crash(does: &Intervention) -> bool {
-    matches!(does, Intervention::Crash { .. })
+fn is_crash(intervention: &Intervention) -> bool {
+    matches!(intervention, Intervention::Crash { .. })
 }
 
-fn is_silence(does: &Intervention) -> bool {
-    matches!(does, Intervention::Cut { .. } | Intervention::Pause(_))
+fn is_cut_or_pause(intervention: &Intervention) -> bool {
+    matches!(
+        intervention,
+        Intervention::Cut { .. } | Intervention::Pause(_)
+    )
+}
+
+fn restarts_first_leader(intervention: &Intervention) -> bool {
+    matches!(intervention, Intervention::Restart(node) if node.is_first_leader())
 }
 
 fn has_in_sync_set(scenario: &Scenario) -> bool {
     matches!(scenario.settings.ack, Ack::InSync { .. })
 }
 
-fn power_cut(scenario: &Scenario) -> Limit {
+fn power_cut(scenario: &Scenario) -> ModelGap {
     let keeps_cache = scenario.script.iter().any(|entry| {
         matches!(
             entry.does,
@@ -84,14 +94,14 @@ fn power_cut(scenario: &Scenario) -> Limit {
         ) && scenario.settings_at(entry.at).options.crash_keeps_cache
     });
     let pointer = fields::CRASH_KEEPS_CACHE.pointer;
-    let said = format!(
+    let message = format!(
         "Here a crash stops only the process. A power cut also loses the writes that were not flushed: for that, set {pointer} to false."
     );
-    (keeps_cache && scenario.settings.flush_us.is_some()).then_some((pointer, said))
+    (keeps_cache && scenario.settings.flush_us.is_some()).then_some((pointer, message))
 }
 
-fn hand_over(scenario: &Scenario) -> Limit {
-    let waits = scenario.script.iter().any(|entry| {
+fn planned_handover(scenario: &Scenario) -> ModelGap {
+    let waits_for_successor = scenario.script.iter().any(|entry| {
         let options = &scenario.settings_at(entry.at).options;
         matches!(entry.does, Intervention::Promote { forced: false, .. })
             && options.ack_leader_alone
@@ -99,13 +109,14 @@ fn hand_over(scenario: &Scenario) -> Limit {
             && !options.forces_promote
     });
     let pointer = fields::FORCES_PROMOTE.pointer;
-    let said = format!(
+    let message = format!(
         "Here a planned change of leader waits for the next leader. Kafka does not wait, so it can lose writes with acks=1: for that, set {pointer} to true."
     );
-    waits.then_some((pointer, said))
+    waits_for_successor.then_some((pointer, message))
 }
 
-fn lock_times(scenario: &Scenario) -> Limit {
+/// Patroni: when a primary steps down after it has lost the store that holds its lock. Here the managers are that store.
+fn lock_times(scenario: &Scenario) -> ModelGap {
     let is_manager =
         |place| matches!(place, Place::Node(node) if scenario.structure.is_manager(node));
     let hits_store = scenario.script.iter().any(|entry| match &entry.does {
@@ -121,32 +132,34 @@ fn lock_times(scenario: &Scenario) -> Limit {
         _ => false,
     });
     let options = &scenario.settings.options;
-    let said = if options.lock_retry_us == 0 {
+    let message = if options.lock_retry_us == 0 {
         "Here a primary without its store goes on until its lock is about to expire. Patroni stops after loop_wait + retry_timeout, however long its ttl is: for that, set /protocol/lock_retry_ms."
     } else {
         "Here a primary without its store steps down loop_wait + retry_timeout (heartbeat_ms + lock_retry_ms) after it last renewed its lock. A real one can give up several seconds sooner."
     };
-    (hits_store && options.leader_lock).then(|| (fields::LEADER_LOCK.pointer, said.to_owned()))
+    (hits_store && options.leader_lock).then(|| (fields::LEADER_LOCK.pointer, message.to_owned()))
 }
 
-fn wait(scenario: &Scenario) -> Limit {
+fn redis_wait(scenario: &Scenario) -> ModelGap {
     let settings = &scenario.settings;
-    let is_wait =
+    let is_redis_wait =
         matches!(settings.ack, Ack::SemiSync { .. }) && scenario.settings.options.ack_each_write;
     let pointer = fields::ACK_WHEN.pointer;
-    let said = format!(
+    let message = format!(
         "Here a follower acknowledges a write before it shows it. With Redis’s WAIT, it shows the write first: for that, set {pointer} to \"applied\"."
     );
-    (is_wait && settings.ack_when != AckWhen::Applied).then_some((pointer, said))
+    (is_redis_wait && settings.ack_when != AckWhen::Applied).then_some((pointer, message))
 }
 
 /// Consul's leases are Raft's: a leader that hears from no majority steps down, and the next one does not wait for that.
-fn old_lease(scenario: &Scenario) -> Limit {
-    (count(scenario, is_silence) > 0).then_some(())?;
+fn old_lease(scenario: &Scenario) -> ModelGap {
     let (settings, options) = (&scenario.settings, &scenario.settings.options);
     let has_rafts_lease = settings.leader_reads == LeaderReads::Lease
         && (options.raft_election || options.steps_down);
-    (has_rafts_lease && is_real_group(scenario)).then_some(())?;
+    if count_entries(scenario, is_cut_or_pause) == 0 || !has_rafts_lease || !is_real_group(scenario)
+    {
+        return None;
+    }
     Some((
         fields::FENCING.pointer,
         "With Raft’s leases, the next leader does not wait for the old lease, so a read may be stale for a short time, but here it waits.".to_owned(),
@@ -154,15 +167,18 @@ fn old_lease(scenario: &Scenario) -> Limit {
 }
 
 /// An old leader that comes back after a failover takes writes in Redis, PostgreSQL and MySQL. In these cases, ours does not.
-fn restarted_leader(scenario: &Scenario) -> Limit {
-    scenario.restarts_replaced_leader().then_some(())?;
+fn restarted_leader(scenario: &Scenario) -> ModelGap {
     let (settings, options) = (&scenario.settings, &scenario.settings.options);
     let takes_writes_alone = matches!(settings.ack, Ack::Async | Ack::SemiSync { .. })
         && settings.fencing.is_none()
         && !options.steps_down;
-    (takes_writes_alone && options.long_timeouts).then_some(())?;
-    let (pointer, said) = if settings.replaced_leader == ReplacedLeader::GoesOn {
-        (settings.flush_us.is_some() && !options.crash_keeps_cache).then_some(())?;
+    if !(scenario.restarts_replaced_leader() && takes_writes_alone && options.long_timeouts) {
+        return None;
+    }
+    let (pointer, message) = if settings.replaced_leader == ReplacedLeader::GoesOn {
+        if settings.flush_us.is_none() || options.crash_keeps_cache {
+            return None;
+        }
         (
             fields::FLUSH_MS.pointer,
             "Here a primary that loses its cache comes back as a standby. A real one comes back as a primary, and takes writes.",
@@ -175,40 +191,41 @@ fn restarted_leader(scenario: &Scenario) -> Limit {
             "Here an old master comes back as a replica. In Redis it takes writes until Sentinel demotes it: for that, set /protocol/demotion_ms to 10000.",
         )
     } else {
-        (count(
-            scenario,
-            |does| matches!(does, Intervention::Restart(node) if node.is_first_leader()),
-        ) > 1)
-            .then_some(())?;
+        if count_entries(scenario, restarts_first_leader) <= 1 {
+            return None;
+        }
         (
             fields::DEMOTION_MS.pointer,
             "Here a master that restarts a second time may come back as a replica. In Redis it takes writes until Sentinel demotes it.",
         )
     };
-    Some((pointer, said.to_owned()))
+    Some((pointer, message.to_owned()))
 }
 
 /// Group Replication and Galera agree on a write in memory. Other systems with a majority wait for their disks.
-fn group_disks(scenario: &Scenario) -> Limit {
-    let loses_majority = count(scenario, is_crash) > usize::from(scenario.structure.nodes / 2);
-    (loses_majority && is_real_group(scenario)).then_some(())?;
+fn group_disks(scenario: &Scenario) -> ModelGap {
+    let loses_majority =
+        count_entries(scenario, is_crash) > usize::from(scenario.structure.nodes / 2);
+    if !loses_majority || !is_real_group(scenario) {
+        return None;
+    }
     let system = match scenario.preset_name()? {
         id if id.starts_with("galera") => "Galera",
         id if id.starts_with("mysql-group") || id == "mysql-multi-primary" => "MySQL",
         _ => return None,
     };
-    let said = format!(
+    let message = format!(
         "In {system} the majority need not have the write on disk when it agrees, but here it does."
     );
-    Some((fields::ACK_WHEN.pointer, said))
+    Some((fields::ACK_WHEN.pointer, message))
 }
 
-fn key_order(scenario: &Scenario) -> Limit {
-    let said = "Here a server’s writes reach another one in their order. CouchDB replicates documents in any order, so an answer can show before its question.";
+fn key_order(scenario: &Scenario) -> ModelGap {
+    let message = "Here a server’s writes reach another one in their order. CouchDB replicates documents in any order, so an answer can show before its question.";
     (scenario.structure.keys > 1
         && scenario.settings.options.winner == Winner::Edit
         && scenario.preset_name() == Some("couchdb"))
-    .then(|| (fields::CONFLICTS.pointer, said.to_owned()))
+    .then(|| (fields::CONFLICTS.pointer, message.to_owned()))
 }
 
 /// Whether a majority acknowledges writes and elects leaders, with the timeouts of a real system.

@@ -1,4 +1,4 @@
-//! The warnings that a scenario's document shows without a run.
+//! Lints: the warnings that can be found in a scenario without running it. Each lint returns its first finding.
 
 use std::fmt;
 
@@ -21,7 +21,7 @@ pub(super) fn all(scenario: &Scenario) -> Vec<Warning> {
     lints.iter().filter_map(|lint| lint(scenario)).collect()
 }
 
-/// Where the document asks for something. It is displayed as a JSON pointer.
+/// Where the scenario states a step or a script entry. It is displayed as a JSON pointer.
 #[derive(Clone, Copy)]
 pub(super) enum Origin {
     Step { client: usize, step: usize },
@@ -45,11 +45,12 @@ fn steps(scenario: &Scenario) -> impl Iterator<Item = (Origin, &Step)> {
             Does::Random { .. } => &[],
         };
         let steps = steps.iter().enumerate();
-        steps.map(move |(step, it)| (Origin::Step { client, step }, it))
+        let origin = move |step| Origin::Step { client, step };
+        steps.map(move |(index, step)| (origin(index), step))
     })
 }
 
-/// What steps and the script let clients do.
+/// All operations of clients that the scenario states, in their steps or in the script.
 pub(super) fn acts(scenario: &Scenario) -> impl Iterator<Item = (Origin, &Act)> {
     let script = scenario.script.iter();
     let scripted = script.filter_map(|entry| match &entry.does {
@@ -60,7 +61,7 @@ pub(super) fn acts(scenario: &Scenario) -> impl Iterator<Item = (Origin, &Act)> 
     steps.chain(scripted)
 }
 
-fn changes(scenario: &Scenario, key: KeyId) -> Vec<(Origin, Change)> {
+fn changes_to(scenario: &Scenario, key: KeyId) -> Vec<(Origin, Change)> {
     let changes = acts(scenario).filter_map(|(origin, act)| match act.deed {
         ClientOperation::Write(written, change) if written == key => Some((origin, change)),
         _ => None,
@@ -68,7 +69,7 @@ fn changes(scenario: &Scenario, key: KeyId) -> Vec<(Origin, Change)> {
     changes.collect()
 }
 
-/// What a key holds after a change. `None` if it is deleted.
+/// The type of a key's value after a change, as words for a message. `None` if the key is deleted.
 fn type_after(change: Change) -> Option<&'static str> {
     match change {
         Change::Set(Value::Absent) => None,
@@ -79,9 +80,10 @@ fn type_after(change: Change) -> Option<&'static str> {
 }
 
 pub(crate) fn too_late(scenario: &Scenario) -> Option<Warning> {
-    never_happens(scenario).or_else(|| unnoticed(scenario))
+    never_happens(scenario).or_else(|| unnoticed_failure(scenario))
 }
 
+/// Warns about a script entry or a step that is due only after the time limit.
 fn never_happens(scenario: &Scenario) -> Option<Warning> {
     let end_us = scenario.limits.time.0;
     let script = scenario.script.iter();
@@ -101,99 +103,106 @@ fn never_happens(scenario: &Scenario) -> Option<Warning> {
     });
     let (origin, at_us) = script.chain(steps).find(|(_, at_us)| *at_us > end_us)?;
     let (at_ms, end_ms) = (at_us.div_ceil(1000), end_us / 1000);
-    let said = format!(
+    let message = format!(
         "{origin} never happens: it waits until {at_ms} ms, but the run ends at {end_ms} ms. Raise “time_ms” in “limits”."
     );
-    Some(Warning::new(WarningKind::TooLate, origin.to_string(), said))
+    Some(Warning::new(
+        WarningKind::TooLate,
+        origin.to_string(),
+        message,
+    ))
 }
 
-/// The first leader fails for good, and the run ends before anybody notices.
-fn unnoticed(scenario: &Scenario) -> Option<Warning> {
+/// Warns if the first leader fails for good, and the run ends before anybody notices.
+fn unnoticed_failure(scenario: &Scenario) -> Option<Warning> {
     use Intervention::{Crash, Cut, Heal, Pause, Promote, Restart, Restore, Resume};
-    let first = NodeId(0);
-    let lasts = |entry: &&Scripted| {
+    let first_leader = NodeId(0);
+    let is_no_repair = |entry: &&Scripted| {
         !matches!(
             entry.does,
             Restart(_) | Resume(_) | Heal { .. } | Promote { .. } | Restore { .. }
         )
     };
     let hits_leader = |entry: &&Scripted| match entry.does {
-        Crash { node, .. } | Pause(node) => [Target::Leader, Target::Node(first)].contains(&node),
-        Cut { from, .. } => from.leader || from.places.contains(Place::Node(first)),
+        Crash { node, .. } | Pause(node) => {
+            [Target::Leader, Target::Node(first_leader)].contains(&node)
+        }
+        Cut { from, .. } => from.leader || from.places.contains(Place::Node(first_leader)),
         _ => false,
     };
-    let last = scenario
+    let final_entries = scenario
         .script
         .iter()
         .rev()
         .take(LAST_ENTRIES)
-        .take_while(lasts);
-    let entry = last.filter(hits_leader).last()?;
+        .take_while(is_no_repair);
+    let entry = final_entries.filter(hits_leader).last()?;
     let (origin, end_us) = (Origin::Script(entry.entry.into()), scenario.limits.time.0);
     let (noticed_us, patience_us) = (scenario.noticed_us(entry)?, scenario.patience_us(entry)?);
     (entry.at.0 <= end_us && end_us < noticed_us).then(|| {
         let (patience_ms, end_ms) = (patience_us / 1000, end_us / 1000);
-        let said = format!(
+        let message = format!(
             "After {origin}, a failover begins only {patience_ms} ms later, but the run ends at {end_ms} ms. Raise “time_ms” in “limits”."
         );
-        Warning::new(WarningKind::TooLate, origin.to_string(), said)
+        Warning::new(WarningKind::TooLate, origin.to_string(), message)
     })
 }
 
+/// Warns about an `add`, `insert` or `remove` on a key that may hold another type of value.
 fn mixed_types(scenario: &Scenario) -> Option<Warning> {
     let (key, origin, needed, other) = (0..scenario.structure.keys).map(KeyId).find_map(|key| {
-        let changes = changes(scenario, key);
-        let mut all = changes.iter();
-        let (origin, relative) =
-            all.find(|it| !matches!(it.1, Change::Set(_) | Change::Call(_)))?;
-        let needed = type_after(*relative)?;
-        let first = Change::Set(scenario.first_value(key));
+        let changes = changes_to(scenario, key);
+        let is_relative = |change: &Change| !matches!(change, Change::Set(_) | Change::Call(_));
+        let (origin, relative_change) = changes.iter().find(|(_, change)| is_relative(change))?;
+        let needed = type_after(*relative_change)?;
+        let initial = Change::Set(scenario.first_value(key));
         let mut types = changes
             .iter()
             .map(|(_, change)| *change)
-            .chain([first])
+            .chain([initial])
             .filter_map(type_after);
         Some((key, *origin, needed, types.find(|other| *other != needed)?))
     })?;
     let (key, pointer) = (scenario.names.key(key), origin.to_string());
-    let said = format!(
+    let message = format!(
         "{key:?} holds {other}, but is also changed like {needed}. That throws its value away. Write numbers without quotes, and fill a set with “insert”."
     );
-    Some(Warning::new(WarningKind::MixedTypes, pointer, said))
+    Some(Warning::new(WarningKind::MixedTypes, pointer, message))
 }
 
+/// Warns about a step whose condition `saw` needs a value that no write can produce.
 fn never_seen(scenario: &Scenario) -> Option<Warning> {
     let is_random = |key: &KeyId| {
         let mut plans = scenario.clients.iter();
         plans.any(|plan| matches!(&plan.does, Does::Random { keys, .. } if keys.contains(key)))
     };
-    let is_refilled = |key: &KeyId| {
-        let mut all = scenario.step_ops().zip(steps(scenario));
-        all.any(|(op, (_, step))| {
+    let has_formula = |key: &KeyId| {
+        let mut all_steps = scenario.step_ops().zip(steps(scenario));
+        all_steps.any(|(op, (_, step))| {
             matches!(step.act.deed, ClientOperation::Write(written, _) if written == *key)
                 && scenario.formula(op).is_some()
         })
     };
     let keys = (0..scenario.structure.keys).map(KeyId);
-    let keys = keys.filter(|key| !is_refilled(key));
+    let keys = keys.filter(|key| !has_formula(key));
     let (origin, key, value, wanted) = keys.filter(|key| !is_random(key)).find_map(|key| {
-        let changes = changes(scenario, key);
+        let changes = changes_to(scenario, key);
         steps(scenario).find_map(|(origin, step)| {
-            let (_, value) = step.when.saw.iter().find(|(of, _)| *of == key)?;
+            let (_, value) = step.when.saw.iter().find(|(saw_key, _)| *saw_key == key)?;
             let wanted = type_after(Change::Set(*value))?;
-            let can_give = |(_, change): &(Origin, Change)| match change {
+            let can_produce = |(_, change): &(Origin, Change)| match change {
                 Change::Set(written) => written == value,
                 _ => type_after(*change) == Some(wanted),
             };
-            (!changes.iter().any(can_give)).then_some((origin, key, *value, wanted))
+            (!changes.iter().any(can_produce)).then_some((origin, key, *value, wanted))
         })
     })?;
     let (key, value) = (scenario.names.key(key), scenario.names.value(value));
-    let said = format!(
+    let message = format!(
         "{origin} is always skipped: its “saw” needs {value} as {wanted} in {key:?}, and nobody writes that."
     );
     let pointer = origin.to_string();
-    Some(Warning::new(WarningKind::NeverSeen, pointer, said))
+    Some(Warning::new(WarningKind::NeverSeen, pointer, message))
 }
 
 fn nothing_to_end(scenario: &Scenario) -> Option<Warning> {
@@ -208,46 +217,55 @@ fn nothing_to_end(scenario: &Scenario) -> Option<Warning> {
         }
     })?;
     let pointer = format!("/script/{}", entry.entry);
-    let said = format!(
+    let message = format!(
         "{pointer} has nothing to end: “restart” ends a “crash”, and “resume” ends a “pause”."
     );
-    Some(Warning::new(WarningKind::NothingToEnd, pointer, said))
+    Some(Warning::new(WarningKind::NothingToEnd, pointer, message))
 }
 
 fn idle_client(scenario: &Scenario) -> Option<Warning> {
     let script = scenario.script.iter();
-    let later = script.filter_map(|entry| match &entry.does {
+    let changed_settings = script.filter_map(|entry| match &entry.does {
         Intervention::Set(settings) => Some(&**settings),
         _ => None,
     });
-    let all = later.chain([&scenario.settings]);
+    let all_settings = changed_settings.chain([&scenario.settings]);
     let (client, _) = scenario.clients.iter().enumerate().find(|(client, plan)| {
-        let mut rates = all.clone().map(|settings| settings.rates[*client]);
+        let mut rates = all_settings.clone().map(|settings| settings.rates[*client]);
         matches!(plan.does, Does::Random { .. })
             && rates.all(|rates| rates.writes_per_s + rates.reads_per_s == 0.0)
     })?;
     let pointer = format!("/clients/{client}/random");
-    let said = format!("{pointer} does nothing: give it “writes_per_s” or “reads_per_s”.");
-    Some(Warning::new(WarningKind::IdleClient, pointer, said))
+    let message = format!("{pointer} does nothing: give it “writes_per_s” or “reads_per_s”.");
+    Some(Warning::new(WarningKind::IdleClient, pointer, message))
 }
 
 fn unknown_distance(scenario: &Scenario) -> Option<Warning> {
     let network = &scenario.document["network"];
     let regions = &scenario.names.regions;
-    let written = |known: &str| regions.iter().find(|name| name.eq_ignore_ascii_case(known));
-    let is_open = network["distance_ms"].is_null() && network["distances"].is_null();
-    let (one, other, _) = KNOWN.iter().filter(|_| is_open).find(|(one, other, _)| {
-        let both = written(one).zip(written(other));
-        both.is_some_and(|written| written.0 != one || written.1 != other)
+    let as_written = |known: &str| regions.iter().find(|name| name.eq_ignore_ascii_case(known));
+    if !network["distance_ms"].is_null() || !network["distances"].is_null() {
+        return None;
+    }
+    let (one, other, _) = KNOWN.iter().find(|(one, other, _)| {
+        let both = as_written(one).zip(as_written(other));
+        both.is_some_and(|(one_written, other_written)| {
+            one_written != one || other_written != other
+        })
     })?;
-    let said = format!(
+    let message = format!(
         "These regions get the usual distance. For the real one, write \"{one}\" and \"{other}\" in small letters, or set “distance_ms”."
     );
-    Some(Warning::new(WarningKind::UnknownDistance, "/regions", said))
+    Some(Warning::new(
+        WarningKind::UnknownDistance,
+        "/regions",
+        message,
+    ))
 }
 
-/// Often somebody has spelled one name in two ways. So this also names the keys that nobody reads.
-pub(super) fn unwritten(scenario: &Scenario) -> Option<Warning> {
+/// Warns about a key that clients read and nobody writes. Often that is one name in two spellings, so the warning also names the
+/// keys that nobody reads.
+pub(super) fn unwritten_key(scenario: &Scenario) -> Option<Warning> {
     // A random client reads and writes all keys in its list.
     let mut plans = scenario.clients.iter();
     if plans.any(|plan| matches!(plan.does, Does::Random { .. })) {
@@ -259,25 +277,25 @@ pub(super) fn unwritten(scenario: &Scenario) -> Option<Warning> {
         ClientOperation::Read(keys) => keys.iter().for_each(|key| read.insert(key)),
     });
     let first_values = scenario.settings.options.first_values.clone();
-    let has_start = |key: KeyId| {
+    let has_initial_value = |key: KeyId| {
         let first = first_values.get(usize::from(key.0));
         first.is_some_and(|value| *value != Value::Absent)
     };
     let missing = read
         .iter()
-        .find(|key| !written.contains(*key) && !has_start(*key))?;
+        .find(|key| !written.contains(*key) && !has_initial_value(*key))?;
     let (origin, _) = acts(scenario).find(
         |(_, act)| matches!(act.deed, ClientOperation::Read(keys) if keys.contains(missing)),
     )?;
     let name = |key| format!("{:?}", scenario.names.key(key));
     let unread = written.iter().filter(|key| !read.contains(*key));
     let unread: Vec<String> = unread.map(name).collect();
-    let mut said = format!("Clients read {}, but nobody writes it.", name(missing));
+    let mut message = format!("Clients read {}, but nobody writes it.", name(missing));
     if !unread.is_empty() {
-        said += &format!(" Nobody reads {}. Is it the same key?", unread.join(", "));
+        message += &format!(" Nobody reads {}. Is it the same key?", unread.join(", "));
     }
     let pointer = origin.to_string();
-    Some(Warning::new(WarningKind::UnwrittenKey, pointer, said))
+    Some(Warning::new(WarningKind::UnwrittenKey, pointer, message))
 }
 
 #[cfg(test)]

@@ -1,8 +1,8 @@
-//! Warnings: what is allowed, but probably not what its author means, or says less than it seems to.
+//! Warnings about a scenario that is valid, but probably not what its author means, or that shows less than it seems to.
 //!
-//! [`of_text`] and [`of_scenario`] have all warnings about a scenario. Those about the results of many runs come from
-//! [`Survey::warnings`](crate::survey::Survey::warnings). A warning names its place in the scenario, and never a control
-//! of a screen: each screen knows which of its controls sets that place.
+//! [`of_text`] and [`of_scenario`] return all warnings about a scenario. Those about the results of many runs come from
+//! [`Survey::warnings`](crate::survey::Survey::warnings). A warning points to a field of the scenario, and never to a UI control:
+//! each user interface knows which of its controls sets that field.
 
 mod ignored;
 mod left_out;
@@ -28,13 +28,13 @@ pub use thousands::of_text;
 pub struct Warning {
     /// What is wrong.
     pub kind: WarningKind,
-    /// The place in the scenario to look at, as a JSON pointer. Empty for the whole scenario.
+    /// The part of the scenario to look at, as a JSON pointer. Empty for the whole scenario.
     pub pointer: String,
     /// One or two sentences for people. The wording may change.
     pub message: String,
 }
 
-/// What a [`Warning`] is about. The more important kind is the smaller one.
+/// What a [`Warning`] is about. The kinds are ordered by importance, the most important first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[non_exhaustive]
 pub enum WarningKind {
@@ -44,17 +44,17 @@ pub enum WarningKind {
     TooLate,
     /// An entry of `script` or `deliveries` did not do what it says in any run.
     NoEffect,
-    /// A time may have a point after its thousands.
+    /// A time such as `1.500` may be meant as 1500, with the point as a thousands separator.
     Thousands,
     /// A key is changed like a number or a set, but may hold something else.
     MixedTypes,
     /// A step waits for a value that its key can't have.
     NeverSeen,
-    /// An entry of the script ends a kind of fault that has not begun.
+    /// The script has a `restart` before any `crash`, or a `resume` before any `pause`.
     NothingToEnd,
-    /// A random client never has a rate.
+    /// A random client's rates of reads and writes are always 0.
     IdleClient,
-    /// The distance of two regions would be known if their names were in small letters.
+    /// The distance between two regions would be known if their names were in lower case.
     UnknownDistance,
     /// Two names of clients, or of keys, look alike.
     ConfusableNames,
@@ -102,7 +102,7 @@ impl Warning {
     }
 }
 
-/// The message, and the place unless the message names it.
+/// The message, and the pointer unless the message includes it.
 impl fmt::Display for Warning {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         if self.message.contains(&self.pointer) {
@@ -118,19 +118,20 @@ impl fmt::Display for Warning {
 /// Only runs show whether an entry has an effect. They are made with `seeds`, and only if each ends within `events_max`
 /// events.
 pub fn of_scenario(scenario: &Scenario, seeds: Range<u64>, events_max: u32) -> Vec<Warning> {
-    in_english(|| all(scenario, seeds, events_max))
+    in_english(|| collect_warnings(scenario, seeds, events_max))
 }
 
-fn all(scenario: &Scenario, seeds: Range<u64>, events_max: u32) -> Vec<Warning> {
+fn collect_warnings(scenario: &Scenario, seeds: Range<u64>, events_max: u32) -> Vec<Warning> {
     let names = &scenario.names;
     let confusable = alike("clients", &names.clients).or_else(|| alike("keys", &names.keys));
-    let alike = confusable.map(|said| Warning::new(WarningKind::ConfusableNames, "/clients", said));
-    let mut all = lints::all(scenario);
-    all.extend(overflow::first(scenario, seeds.start, events_max));
-    all.extend(ignored::in_all_runs(scenario, seeds, events_max));
-    all.extend(left_out::all(scenario));
+    let confusable =
+        confusable.map(|message| Warning::new(WarningKind::ConfusableNames, "/clients", message));
+    let mut warnings = lints::all(scenario);
+    warnings.extend(overflow::first_overflow(scenario, seeds.start, events_max));
+    warnings.extend(ignored::in_all_runs(scenario, seeds, events_max));
+    warnings.extend(left_out::all(scenario));
     // Two spellings of one key also leave one of them unwritten.
-    all.extend(alike.or_else(|| lints::unwritten(scenario)));
-    all.sort_by_key(|warning| warning.kind);
-    all
+    warnings.extend(confusable.or_else(|| lints::unwritten_key(scenario)));
+    warnings.sort_by_key(|warning| warning.kind);
+    warnings
 }

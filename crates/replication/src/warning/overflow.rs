@@ -1,4 +1,4 @@
-//! Sums that overflow. The engine saturates them, because nothing in a run may fail.
+//! Warns about a write whose result overflows an `i64`. The engine saturates such results, because nothing in a run may fail.
 
 use std::sync::Arc;
 
@@ -10,33 +10,33 @@ use crate::scenario::{ClientOperation, Scenario};
 use crate::trace::{Action, Kind};
 
 /// The first write whose result overflows in the run with this seed, within `events_max` events.
-pub(super) fn first(scenario: &Scenario, seed: u64, events_max: u32) -> Option<Warning> {
+pub(super) fn first_overflow(scenario: &Scenario, seed: u64, events_max: u32) -> Option<Warning> {
     if !may_overflow(scenario) {
         return None;
     }
     let mut run = run::open(Arc::new(scenario.clone()), seed);
     run.look_ahead(events_max);
     let keys = &scenario.names.keys;
-    let start = |key: &String| scenario.document["start"][key].as_i64().unwrap_or(0);
-    let mut totals = Vec::from_iter(keys.iter().map(start));
-    let mut seen = vec![vec![Value::Absent; keys.len()]; scenario.clients.len()];
+    let initial_value = |key: &String| scenario.document["start"][key].as_i64().unwrap_or(0);
+    // By key, the result of all writes so far.
+    let mut totals = Vec::from_iter(keys.iter().map(initial_value));
+    // By client and key.
+    let mut last_read = vec![vec![Value::Absent; keys.len()]; scenario.clients.len()];
     for record in run.records() {
         match record.kind {
             Kind::Saw { op, key, held, .. } => {
-                seen[usize::from(op.client.0)][usize::from(key.0)] = held.value;
+                last_read[usize::from(op.client.0)][usize::from(key.0)] = held.value;
             }
             Kind::Invoked {
                 op,
                 action: Action::Write { key, change, .. },
             } => {
                 let (client, total) = (usize::from(op.client.0), &mut totals[usize::from(key.0)]);
-                let formula = scenario.formula(op);
+                let formula_overflows = scenario.formula(op).is_some_and(|formula| {
+                    formula.overflows(last_read[client][usize::from(formula.source.0)])
+                });
                 let result = match change {
-                    _ if formula
-                        .is_some_and(|it| it.overflows(seen[client][usize::from(it.source.0)])) =>
-                    {
-                        None
-                    }
+                    _ if formula_overflows => None,
                     Change::Add(by) => total.checked_add(by),
                     Change::Set(Value::Number(number)) => Some(number),
                     _ => Some(0),
@@ -51,13 +51,13 @@ pub(super) fn first(scenario: &Scenario, seed: u64, events_max: u32) -> Option<W
                 } else {
                     format!("/clients/{client}")
                 };
-                let said = format!(
+                let message = format!(
                     "The result of a write to {:?} overflows: a number is from {} to {}. The run goes on with the nearest of these.",
                     scenario.names.key(key),
                     i64::MIN,
                     i64::MAX
                 );
-                return Some(Warning::new(WarningKind::Overflow, pointer, said));
+                return Some(Warning::new(WarningKind::Overflow, pointer, message));
             }
             _ => {}
         }
@@ -65,11 +65,12 @@ pub(super) fn first(scenario: &Scenario, seed: u64, events_max: u32) -> Option<W
     None
 }
 
-/// Without a formula or a huge `add`, no run has enough operations. So most scenarios need no run for this warning.
+/// Whether an overflow is possible. Without a formula or a huge `add`, no run has enough operations for one. So most scenarios
+/// need no run for this warning.
 fn may_overflow(scenario: &Scenario) -> bool {
-    let is_huge = |deed| matches!(deed, ClientOperation::Write(_, Change::Add(by)) if i32::try_from(by).is_err());
+    let is_huge_add = |operation| matches!(operation, ClientOperation::Write(_, Change::Add(by)) if i32::try_from(by).is_err());
     scenario.step_ops().any(|op| scenario.formula(op).is_some())
-        || acts(scenario).any(|(_, act)| is_huge(act.deed))
+        || acts(scenario).any(|(_, act)| is_huge_add(act.deed))
 }
 
 #[cfg(test)]
@@ -91,7 +92,7 @@ mod tests {
                 "version": 1, "title": "Sum", "protocol": { "kind": "single_leader" },
                 "start": { "x": (1_u64 << 53) - 1 }, "clients": [{ "name": "Alice", "does": does }],
             });
-            let warning = first(&Scenario::from_document(document).unwrap(), 1, u32::MAX);
+            let warning = first_overflow(&Scenario::from_document(document).unwrap(), 1, u32::MAX);
             let pointer = step.map(|step| format!("/clients/0/does/{step}"));
             assert_eq!(warning.map(|it| it.pointer), pointer, "{times}, {add}");
         }

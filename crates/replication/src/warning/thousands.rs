@@ -1,19 +1,20 @@
-//! Times that may have a point after their thousands, as many countries write them. In JSON, `1.500` is one and a half.
+//! Warns about a time that seems to have a point as its thousands separator, as in many countries. In JSON, `1.500` is one and a half.
 
 use super::{Warning, WarningKind};
 
-/// The warning that only the text of a scenario shows: about its first time that may have a point after its thousands.
+/// Returns a warning about the first `_ms` value that seems to have a thousands separator. Parsing would lose the trailing zeros,
+/// so this needs the scenario's text.
 pub fn of_text(text: &str) -> Option<Warning> {
     text.split("_ms").skip(1).find_map(|rest| {
         let value = rest.trim_start_matches(['"', '\'', ' ']).strip_prefix(':')?.trim_start();
         let number = value.split(|next: char| next != '.' && !next.is_ascii_digit()).next()?;
         let (whole, decimals) = number.split_once('.')?;
-        // Nobody ends three decimals with a zero.
-        let is_it = whole.len() <= 3 && whole != "0" && decimals.len() == 3 && decimals.ends_with('0');
-        is_it.then(|| {
+        // Nobody would end three real decimals with a zero.
+        let looks_like_thousands = whole.len() <= 3 && whole != "0" && decimals.len() == 3 && decimals.ends_with('0');
+        looks_like_thousands.then(|| {
             let short = number.trim_end_matches('0').trim_end_matches('.');
-            let said = format!("{number} counts as {short} ms. If you mean {whole}{decimals} ms, leave out the point.");
-            Warning::new(WarningKind::Thousands, "", said)
+            let message = format!("{number} counts as {short} ms. If you mean {whole}{decimals} ms, leave out the point.");
+            Warning::new(WarningKind::Thousands, "", message)
         })
     })
 }

@@ -1,7 +1,9 @@
-//! What an application adds to a client: hand-overs, its own routing, a pool, writes of what it saw, and
-//! the first values that it knows.
+//! Optional application logic around a client. Most clients have none, and the engine calls this only for those that have.
 //!
-//! Most clients have none of this, and the engine calls it only for those that have.
+//! - Handovers: a step of one client waits for a step of another, as with a job or a redirect, and may get its session tokens.
+//! - A connection pool, whose connections stay with the old leader after a failover.
+//! - Writes whose value a formula computes from what the client has read.
+//! - Initial values, read policies for single operations, [pinned routes](pinned), and the protocol's client [`Library`].
 
 use super::library::Library;
 use super::{Client, ClientCtx, ClientEffect, PendingOperation, partition_bit, pinned};
@@ -15,200 +17,205 @@ use crate::scenario::{
 };
 use crate::trace::{Action, Outcome};
 
-const PARTITIONS: usize = *limits::PARTITIONS.end() as usize;
-
-type Woken = Vec<(ClientId, u64)>;
+const PARTITIONS_MAX: usize = *limits::PARTITIONS.end() as usize;
 
 /// The state of a client's application.
 #[derive(Clone, Debug, PartialEq)]
 pub(super) struct Application {
-    /// The hand-over that each step waits for, and how the step has ended.
     steps: Vec<StepState>,
-    /// The step whose hand-over has been looked at, and what it brought.
-    received: Option<(u32, Option<Sent>)>,
+    /// The last handover that arrived: the number of the step that waited for it, and the result of the sender's step.
+    received: Option<(u32, Option<StepResult>)>,
     /// The keys whose last read got an answer.
-    answered: KeySet,
+    answered_keys: KeySet,
     library: Option<Library>,
     pool: Option<Pool>,
-    /// By partition: where the pool is connected, and since when.
-    connections: [Option<(NodeId, SimTime)>; PARTITIONS],
-    /// By key, what it believes before it has read or written.
-    first_values: Vec<Value>,
+    connections: Connections,
+    /// By key: the value that the client expects before it has read or written.
+    initial_values: Vec<Value>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq)]
 struct StepState {
-    after: Option<Handover>,
-    /// `None` until the step has its "done" or its answer.
-    sent: Option<Sent>,
+    waits_for: Option<Handover>,
+    /// `None` unless the step has succeeded.
+    result: Option<StepResult>,
 }
 
-/// What a step hands over.
+/// What a successful step hands over.
 #[derive(Clone, Copy, Debug, PartialEq)]
-struct Sent {
-    at: SimTime,
-    tokens: [Position; PARTITIONS],
+struct StepResult {
+    ended_at: SimTime,
+    tokens: [Position; PARTITIONS_MAX],
 }
+
+/// By partition: the node to which the pool is connected, and since when.
+type Connections = [Option<(NodeId, SimTime)>; PARTITIONS_MAX];
 
 /// A pool is connected to the first leader from the start.
-const CONNECTED: [Option<(NodeId, SimTime)>; PARTITIONS] =
-    [Some((NodeId(0), SimTime::ZERO)); PARTITIONS];
+const INITIAL_CONNECTIONS: Connections = [Some((NodeId(0), SimTime::ZERO)); PARTITIONS_MAX];
 
 impl Application {
-    /// Resets it, and what its client believes, to the start of a run.
-    pub(super) fn renew(&mut self, believes: &mut [Value]) {
-        believes
-            .iter_mut()
-            .zip(&self.first_values)
-            .for_each(|(to, first)| *to = *first);
-        self.steps.iter_mut().for_each(|step| step.sent = None);
-        (self.received, self.answered) = (None, KeySet::default());
-        self.connections = CONNECTED;
+    /// Resets the application, and the values that its client expects, to the start of a run.
+    pub(super) fn reset(&mut self, expected_values: &mut [Value]) {
+        for (expected, initial) in expected_values.iter_mut().zip(&self.initial_values) {
+            *expected = *initial;
+        }
+        self.steps.iter_mut().for_each(|step| step.result = None);
+        (self.received, self.answered_keys) = (None, KeySet::default());
+        self.connections = INITIAL_CONNECTIONS;
     }
 
-    /// Whether a step waits for a hand-over. Then only [`settle`] makes it due.
-    pub(super) fn holds(&self, step: u32) -> bool {
+    /// Whether a step waits for a handover. Then only the handover makes it due.
+    pub(super) fn waits_for_handover(&self, step: u32) -> bool {
         let step = self.steps.get(step as usize);
-        step.is_some_and(|step| step.after.is_some())
+        step.is_some_and(|step| step.waits_for.is_some())
     }
 }
 
 /// Gives an application to each client that needs one and has none yet.
 pub(crate) fn equip(clients: &mut [Client], scenario: &Scenario) {
-    let applications = scenario.applications();
-    let library = Library::of(scenario);
+    let uses_application = scenario.applications();
+    let library = Library::for_scenario(scenario);
     for client in clients {
-        let has_start = scenario.document.get("start").is_some();
-        let needs_one =
-            applications[usize::from(client.id.0)] || has_start || scenario.pins_routes(client.id);
-        if !needs_one && library.is_none() || client.application.is_some() {
+        let id = client.id;
+        let has_initial_values = scenario.document.get("start").is_some();
+        let needs_application = uses_application[usize::from(id.0)]
+            || has_initial_values
+            || scenario.pins_routes(id)
+            || library.is_some();
+        if !needs_application || client.has_application() {
             continue;
         }
         let keys = (0..scenario.structure.keys).map(KeyId);
-        let first_values: Vec<Value> = keys.map(|key| scenario.first_value(key)).collect();
-        if has_start {
-            client.believes.clone_from(&first_values);
+        let initial_values: Vec<Value> = keys.map(|key| scenario.first_value(key)).collect();
+        if has_initial_values {
+            client.expected_values.clone_from(&initial_values);
         }
-        let id = client.id;
         let step = |number| StepState {
-            after: scenario.handover(OpId { client: id, number }),
-            sent: None,
+            waits_for: scenario.handover(OpId { client: id, number }),
+            result: None,
         };
         client.application = Some(Box::new(Application {
             steps: (0..scenario.steps_of(id).len() as u32).map(step).collect(),
             received: None,
-            answered: KeySet::default(),
+            answered_keys: KeySet::default(),
             library,
             pool: scenario.pool(id),
-            connections: CONNECTED,
-            first_values,
+            connections: INITIAL_CONNECTIONS,
+            initial_values,
         }));
-        library.inspect(|library| library.equip(client));
+        library.inspect(|library| library.init_client(client));
         let mut policies = scenario.own_read_policies(id).into_iter();
-        client.own_budget = policies.find(|policy| matches!(policy, ReadPolicy::LagBudget { .. }));
+        client.lag_budget_override =
+            policies.find(|policy| matches!(policy, ReadPolicy::LagBudget { .. }));
     }
 }
 
-/// Call it after a client has handled something. It completes the client's effects, and returns the clients that
-/// get a hand-over, each with the microseconds until then.
-pub(crate) fn settle(clients: &mut [Client], acted: usize, ctx: &mut ClientCtx<'_>) -> Woken {
-    use_pool(&mut clients[acted], ctx);
-    pinned::reroute(&mut clients[acted], ctx);
-    if let Some(library) = library_of(&clients[acted]) {
-        library.settle(&mut clients[acted], ctx);
+/// Called after `clients[index]` has handled an event. Rewrites the effects that it has queued, and returns the clients that
+/// get a handover, each with the microseconds until it is to be woken.
+pub(crate) fn after_event(
+    clients: &mut [Client],
+    index: usize,
+    ctx: &mut ClientCtx<'_>,
+) -> Vec<(ClientId, u64)> {
+    let client = &mut clients[index];
+    use_pool(client, ctx);
+    pinned::reroute(client, ctx);
+    if let Some(library) = library_of(client) {
+        library.after_event(client, ctx);
     }
-    let woken = |client: ClientId| {
-        let due = receive(clients, usize::from(client.0), ctx)?;
-        Some((client, due.since_us(ctx.now)))
+    let wake_up = |receiver: ClientId| {
+        let due = receive_handover(clients, usize::from(receiver.0), ctx)?;
+        Some((receiver, due.since_us(ctx.now)))
     };
-    ctx.scenario.client_ids().filter_map(woken).collect()
+    ctx.scenario.client_ids().filter_map(wake_up).collect()
 }
 
 fn library_of(client: &Client) -> Option<Library> {
     client.application.as_ref()?.library
 }
 
-/// If a client waits for a step that is over, this makes its own step due, and returns when.
-fn receive(clients: &mut [Client], receiver: usize, ctx: &ClientCtx<'_>) -> Option<SimTime> {
-    let is_in_a_step = |client: &Client| client.busy.as_ref().is_some_and(|busy| busy.planned);
-    let client = &clients[receiver];
-    let (step, application) = (client.step, client.application.as_ref()?);
-    let from = application.steps.get(step as usize)?.after?.from;
-    let giver = &clients[usize::from(from.client.0)];
-    let is_over = from.number + u32::from(is_in_a_step(giver)) < giver.step;
-    if !is_over || is_in_a_step(client) || application.received.is_some_and(|(of, _)| of == step) {
+/// If the next step of `clients[index]` waits for a step that has ended, schedules it, and returns when it is due.
+fn receive_handover(clients: &mut [Client], index: usize, ctx: &ClientCtx<'_>) -> Option<SimTime> {
+    let receiver = &clients[index];
+    let (step, application) = (receiver.next_step, receiver.application.as_ref()?);
+    let awaited = application.steps.get(step as usize)?.waits_for?.from;
+    let sender = &clients[usize::from(awaited.client.0)];
+    // `next_step` advances when a step begins, so it also counts a step that is under way.
+    let has_ended = awaited.number + u32::from(sender.is_in_step()) < sender.next_step;
+    let is_received = matches!(application.received, Some((number, _)) if number == step);
+    if !has_ended || receiver.is_in_step() || is_received {
         return None;
     }
-    let sent = giver.application.as_ref()?.steps[from.number as usize].sent;
-    let wait_us = ctx.scenario.steps_of(client.id)[step as usize].wait_us;
-    let due = sent.map_or(ctx.now, |sent| sent.at.after_us(wait_us).max(ctx.now));
-    let client = &mut clients[receiver];
-    client.application.as_mut()?.received = Some((step, sent));
-    client.due = Some(due);
-    client.due
+    let result = sender.application.as_ref()?.steps[awaited.number as usize].result;
+    let wait_us = ctx.scenario.steps_of(receiver.id)[step as usize].wait_us;
+    let due = result.map_or(ctx.now, |result| result.ended_at.after_us(wait_us));
+    let receiver = &mut clients[index];
+    receiver.application.as_mut()?.received = Some((step, result));
+    receiver.next_step_at = Some(due.max(ctx.now));
+    receiver.next_step_at
 }
 
-/// For a search, which keeps each client by itself: a hand-over on its way.
+/// A handover as a message, for the model checker, which keeps each client's state apart.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Handed {
-    /// The step that waits for it.
+    /// The step that waits for the handover.
     pub to: OpId,
-    sent: Option<Sent>,
+    result: Option<StepResult>,
 }
 
 impl Handed {
-    /// What a client hands over once the step is over.
-    pub(crate) fn of(giver: &Client, handover: &Handover) -> Handed {
-        let step = handover.from.number as usize;
-        let sent = (giver.application.as_ref()).and_then(|it| it.steps[step].sent);
-        let to = handover.to;
-        Handed { to, sent }
+    /// What `sender` hands over once its step has ended.
+    pub(crate) fn of(sender: &Client, handover: &Handover) -> Handed {
+        let (step, to) = (handover.from.number as usize, handover.to);
+        let application = sender.application.as_ref();
+        let result = application.and_then(|application| application.steps[step].result);
+        Handed { to, result }
     }
 
-    /// Whether the giver's step has failed, so that the receiver skips its own.
+    /// Whether the sender's step has failed, so that the receiver skips its own.
     pub(crate) fn has_failed(&self) -> bool {
-        self.sent.is_none()
+        self.result.is_none()
     }
 
-    /// Makes the step of a client that is free due, if this is what it waits for. Returns whether it is.
+    /// Makes an idle client's next step due, if that step waits for this handover. Returns whether it does.
     pub(crate) fn give_to(&self, client: &mut Client) -> bool {
-        let application = client.application.as_mut();
-        let Some(application) = application.filter(|_| client.step == self.to.number) else {
-            return false;
-        };
-        application.received = Some((client.step, self.sent));
-        client.due = Some(SimTime::ZERO);
-        true
+        if let Some(application) = &mut client.application
+            && client.next_step == self.to.number
+        {
+            application.received = Some((client.next_step, self.result));
+            client.next_step_at = Some(SimTime::ZERO);
+            return true;
+        }
+        false
     }
 }
 
-/// For a search, which chooses when a step begins: the next step is due now, unless it waits for a hand-over.
+/// For the model checker, which chooses when a step begins: makes the next step due, unless it waits for a handover.
 pub(crate) fn hasten(client: &mut Client) {
-    client.due = client.due.map(|_| SimTime::ZERO);
+    client.next_step_at = client.next_step_at.map(|_| SimTime::ZERO);
 }
 
-/// A step is due, and its conditions are true. Returns what the client does, unless it skips the step.
-pub(super) fn prepare(
+/// Applies the formula and the handover of a step that is due. Returns `None` if the step is to be skipped, because the
+/// formula's input was not read, or the sender's step has failed.
+pub(super) fn prepare_step(
     client: &mut Client,
-    number: u32,
+    op: OpId,
     mut act: Act,
     ctx: &mut ClientCtx<'_>,
 ) -> Option<Act> {
     let application = client.application.as_ref()?;
-    let op = OpId {
-        client: client.id,
-        number,
-    };
     if let (Some(formula), ClientOperation::Write(key, _)) = (ctx.scenario.formula(op), act.deed) {
-        let is_seen = application.answered.contains(formula.source);
-        let value = is_seen.then(|| formula.of(client.last_seen(formula.source)))?;
+        let was_read = application.answered_keys.contains(formula.source);
+        let value = was_read.then(|| formula.of(client.last_read_value(formula.source)))?;
         act.deed = ClientOperation::Write(key, Change::Set(value));
     }
-    if let Some(handover) = application.steps[number as usize].after {
-        let sent = application.received?.1?;
-        let partitions = (0..ctx.scenario.structure.partitions).map(PartitionId);
-        for (partition, token) in partitions.zip(sent.tokens) {
-            if handover.carries_token {
+    if let Some(handover) = application.steps[op.number as usize].waits_for {
+        let (_, result) = application.received?;
+        let tokens = result?.tokens;
+        if handover.carries_token {
+            let partitions = (0..ctx.scenario.structure.partitions).map(PartitionId);
+            for (partition, token) in partitions.zip(tokens) {
                 client.advance_token(partition, token, ctx.settings.token);
             }
         }
@@ -216,98 +223,104 @@ pub(super) fn prepare(
     Some(act)
 }
 
-pub(super) fn begin(client: &mut Client, op: OpId, ctx: &mut ClientCtx<'_>) {
-    client.own_reads = ctx.scenario.own_read_policy(op);
+/// Prepares the routing of an operation: its read policy, and the leaders to which the pool is connected.
+pub(super) fn on_operation_begin(client: &mut Client, op: OpId, ctx: &mut ClientCtx<'_>) {
+    client.read_policy_override = ctx.scenario.own_read_policy(op);
     if op.number >= OpId::SCRIPTED && ctx.scenario.finds_leader(op) {
-        client.ask_all(ctx);
+        client.probe_all(ctx);
     }
     if ctx.scenario.route(op).is_some() {
-        // It knows where to go, so it does not wait to hear who leads.
-        client.without_leader = 0;
+        // A pinned operation does not wait for leader discovery.
+        client.doubted_partitions = 0;
         return;
     }
     let Some(application) = &mut client.application else {
         return;
     };
     let Some(pool) = application.pool else { return };
+    let is_expired = |since| matches!(pool.lifetime_us, Some(us) if ctx.now.since_us(since) >= us);
     let connections = application.connections.iter_mut();
     for ((partition, leader), connection) in (0..).zip(&mut client.leaders).zip(connections) {
         let bit = partition_bit(PartitionId(partition));
-        let is_old = |since| {
-            pool.lifetime_us
-                .is_some_and(|us| ctx.now.since_us(since) >= us)
-        };
         match *connection {
             // A new connection asks who leads, as a real one looks up the cluster's name.
-            Some((_, since)) if is_old(since) => {
+            Some((_, since)) if is_expired(since) => {
                 *connection = None;
-                client.without_leader |= bit;
+                client.doubted_partitions |= bit;
             }
             Some((node, _)) => {
                 leader.node = Some(node);
-                client.without_leader &= !bit;
+                client.doubted_partitions &= !bit;
             }
             None => {}
         }
     }
 }
 
-/// A request to the leader opens a connection if there is none.
+/// Passes the queued requests for a leader through the pool, which opens a connection if it has none.
 fn use_pool(client: &mut Client, ctx: &mut ClientCtx<'_>) {
     let application = client.application.as_mut();
-    let Some(application) = application.filter(|it| it.pool.is_some()) else {
+    let Some(application) = application.filter(|application| application.pool.is_some()) else {
         return;
     };
     for effect in ctx.effects.iter_mut() {
-        if let ClientEffect::Send(
-            node,
-            Request::Do {
+        if let ClientEffect::Send(node, request) = effect
+            && let Request::Do {
                 action,
                 partition,
                 by_leader: by_leader @ true,
                 terms,
                 ..
-            },
-        ) = effect
+            } = request
         {
             application.connections[usize::from(partition.0)].get_or_insert((*node, ctx.now));
             // A replaced leader refuses writes, but answers reads like any follower.
             let is_plain_read = matches!(action, Action::Read { .. }) && terms.token.is_none();
-            *by_leader = !is_plain_read || checks_its_lead(ctx.settings);
+            *by_leader = !is_plain_read || reads_confirm_leadership(ctx.settings);
         }
     }
 }
 
 /// Whether a leader makes sure that it still leads before it answers a read.
-fn checks_its_lead(settings: &Settings) -> bool {
+fn reads_confirm_leadership(settings: &Settings) -> bool {
     settings.leader_reads != LeaderReads::Local || settings.fencing.is_some()
 }
 
-pub(super) fn end(client: &mut Client, busy: &PendingOperation, outcome: Outcome, now: SimTime) {
+/// Keeps an operation's result for formulas and handovers, and closes the connections on which it failed.
+pub(super) fn on_operation_end(
+    client: &mut Client,
+    ended: &PendingOperation,
+    outcome: Outcome,
+    now: SimTime,
+) {
     if let Some(library) = library_of(client) {
-        library.end(client, busy, outcome);
+        library.on_operation_end(client, ended.action, outcome);
     }
     let Some(application) = &mut client.application else {
         return;
     };
-    let has_worked = matches!(outcome, Outcome::Written { .. } | Outcome::Answered);
-    if let Action::Read { keys } = busy.action {
-        let others = application.answered.iter().filter(|it| !keys.contains(*it));
-        application.answered = others.chain(keys.iter().filter(|_| has_worked)).collect();
+    let succeeded = matches!(outcome, Outcome::Written { .. } | Outcome::Answered);
+    if let Action::Read { keys } = ended.action {
+        if succeeded {
+            application.answered_keys.0 |= keys.0;
+        } else {
+            application.answered_keys.0 &= !keys.0;
+        }
     }
-    if let Some(step) = application.steps.get_mut(busy.op.number as usize)
-        && has_worked
-    {
-        let mut tokens = [Position::default(); PARTITIONS];
+    if succeeded && let Some(step) = application.steps.get_mut(ended.op.number as usize) {
+        let mut tokens = [Position::default(); PARTITIONS_MAX];
         tokens[..client.tokens.len()].copy_from_slice(&client.tokens);
-        step.sent = Some(Sent { at: now, tokens });
+        step.result = Some(StepResult {
+            ended_at: now,
+            tokens,
+        });
     }
     // A connection on which nothing comes back is broken, and every pool replaces it.
-    let reconnects = application.pool.is_some_and(|it| it.reconnects_on_refusal);
+    let reconnects = matches!(application.pool, Some(pool) if pool.reconnects_on_refusal);
     if outcome == Outcome::Unknown || outcome == Outcome::Refused && reconnects {
-        for (partition, node, _) in &busy.parts {
-            let connection = &mut application.connections[usize::from(partition.0)];
-            connection.take_if(|(connected, _)| connected == node);
+        for part in &ended.parts {
+            let connection = &mut application.connections[usize::from(part.partition.0)];
+            connection.take_if(|(node, _)| *node == part.replica);
         }
     }
 }

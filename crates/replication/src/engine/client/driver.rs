@@ -1,4 +1,4 @@
-//! A driver that hides a failover, as MongoDB's do: it waits for a leader, and sends the request once more.
+//! A database driver that hides a failover, as MongoDB's do: it waits for a leader, and sends the request once more.
 //!
 //! While a request is unanswered, the driver asks all replicas who leads. It retries once a replica names itself, if that is a new
 //! leader, or if the first attempt was rejected or its connection broke. Both attempts are one operation. A request that names its
@@ -10,26 +10,29 @@ use crate::primitives::time::SimTime;
 use crate::protocol::KnownLeader;
 use crate::trace::Outcome;
 
-/// How often it asks: MongoDB's `minHeartbeatFrequencyMS`.
+/// How often the driver asks who leads: MongoDB's `minHeartbeatFrequencyMS`.
 const POLL_US: u64 = 500_000;
 
-/// What the driver knows of an operation.
+/// If a leader was silent for longer than this, the connection to it counts as broken.
+const SILENCE_US_MAX: u64 = 3 * POLL_US;
+
+/// The driver's state for one operation.
 #[derive(Clone, Debug, PartialEq)]
 pub(super) struct Driver {
-    poll_at: SimTime,
+    next_poll_at: SimTime,
     /// When the leader that has the request last named itself, or when the operation began.
-    heard_at: SimTime,
+    leader_confirmed_at: SimTime,
     /// The epoch that the client knew at that time.
     epoch: u32,
     attempts: u8,
     /// How many attempts a replica has rejected. Those had no effect.
-    rejected: u8,
+    rejections: u8,
 }
 
 impl Driver {
     /// The outcome of an operation that ends without an answer.
-    pub(super) fn failure(&self) -> Outcome {
-        if self.rejected >= self.attempts {
+    pub(super) fn failure_outcome(&self) -> Outcome {
+        if self.rejections >= self.attempts {
             Outcome::Refused
         } else {
             Outcome::Unknown
@@ -49,53 +52,51 @@ impl Client {
         {
             return None;
         }
-        let poll_at = ctx.now.after_us(POLL_US);
-        ctx.effects.push(ClientEffect::WakeAt(poll_at));
+        let next_poll_at = ctx.now.after_us(POLL_US);
+        ctx.effects.push(ClientEffect::WakeAt(next_poll_at));
         Some(Box::new(Driver {
-            poll_at,
-            heard_at: ctx.now,
+            next_poll_at,
+            leader_confirmed_at: ctx.now,
+            // Real epochs start at 1. A client has 0 until it hears of a leader.
             epoch: self.leaders[0].epoch.max(1),
             attempts: 1,
-            rejected: 0,
+            rejections: 0,
         }))
     }
 
-    fn driver(&mut self) -> Option<&mut Driver> {
-        self.busy.as_mut()?.driver.as_deref_mut()
-    }
-
-    pub(super) fn poll_for_leader(&mut self, ctx: &mut ClientCtx<'_>) {
-        if let Some(driver) = self.driver().filter(|driver| driver.poll_at <= ctx.now) {
-            driver.poll_at = ctx.now.after_us(POLL_US);
-            ctx.effects.push(ClientEffect::WakeAt(driver.poll_at));
-            self.ask_all(ctx);
+    /// Asks all replicas who leads, if the pending operation has a driver whose next poll is due.
+    pub(super) fn poll_driver(&mut self, ctx: &mut ClientCtx<'_>) {
+        if let Some(pending) = &mut self.pending
+            && let Some(driver) = &mut pending.driver
+            && driver.next_poll_at <= ctx.now
+        {
+            driver.next_poll_at = ctx.now.after_us(POLL_US);
+            ctx.effects.push(ClientEffect::WakeAt(driver.next_poll_at));
+            self.probe_all(ctx);
         }
     }
 
-    /// A replica has rejected its operation. Returns the outcome, unless the driver goes on.
-    pub(super) fn after_rejection(
-        &mut self,
-        from: NodeId,
-        ctx: &mut ClientCtx<'_>,
-    ) -> Option<Outcome> {
-        let is_latest = self
-            .busy
-            .iter()
-            .flat_map(|busy| &busy.parts)
-            .any(|(_, node, _)| *node == from);
-        let Some(driver) = self.driver() else {
-            return Some(Outcome::Refused);
+    /// Handles a replica's rejection of the pending operation. That ends the operation, unless a driver goes on with it.
+    pub(super) fn on_rejection(&mut self, from: NodeId, ctx: &mut ClientCtx<'_>) {
+        let Some(pending) = &mut self.pending else {
+            return;
         };
-        driver.rejected += 1;
-        if driver.attempts > 1 {
-            return is_latest.then(|| driver.failure());
+        let Some(driver) = &mut pending.driver else {
+            return self.end_operation(Outcome::Refused, ctx);
+        };
+        driver.rejections += 1;
+        let is_latest_attempt = pending.parts.iter().any(|part| part.replica == from);
+        if driver.attempts == 1 {
+            self.probe_all(ctx);
+        } else if is_latest_attempt {
+            let outcome = driver.failure_outcome();
+            self.end_operation(outcome, ctx);
         }
-        self.ask_all(ctx);
-        None
     }
 
-    /// A replica has said who leads a partition.
-    pub(super) fn retry_at(
+    /// Handles a probe's answer. If `from` names itself as the current leader and the first attempt has failed, the driver
+    /// retries there. If the retry has failed too, the operation ends.
+    pub(super) fn retry_after_failover(
         &mut self,
         from: NodeId,
         partition: PartitionId,
@@ -103,27 +104,25 @@ impl Client {
         ctx: &mut ClientCtx<'_>,
     ) {
         let is_current = self.leaders.get(usize::from(partition.0)) == Some(&leader);
-        let Some(busy) = self
-            .busy
-            .as_mut()
-            .filter(|_| is_current && leader.node == Some(from))
-        else {
-            return;
-        };
-        let (Some(driver), [(_, node, true)]) = (&mut busy.driver, &mut busy.parts[..]) else {
-            return;
-        };
-        let has_failed = *node != from
-            || leader.epoch > driver.epoch
-            || ctx.now.since_us(driver.heard_at) > 3 * POLL_US;
-        (driver.heard_at, driver.epoch) = (ctx.now, leader.epoch);
-        if driver.attempts == 1 && (has_failed || driver.rejected > 0) {
-            (*node, driver.attempts) = (from, 2);
-            busy.attempt = busy.attempt.saturating_add(1);
-            let (op, act, attempt) = (busy.op, busy.act, busy.attempt);
-            self.send_part(op, act, partition, from, true, attempt, ctx);
-        } else if has_failed {
-            self.end(Outcome::Unknown, ctx);
+        if is_current
+            && leader.node == Some(from)
+            && let Some(pending) = &mut self.pending
+            && let Some(driver) = &mut pending.driver
+            && let [part] = &mut pending.parts[..]
+            && part.leader_only
+        {
+            let has_failed = part.replica != from
+                || leader.epoch > driver.epoch
+                || ctx.now.since_us(driver.leader_confirmed_at) > SILENCE_US_MAX;
+            (driver.leader_confirmed_at, driver.epoch) = (ctx.now, leader.epoch);
+            if driver.attempts == 1 && (has_failed || driver.rejections > 0) {
+                (part.replica, driver.attempts) = (from, 2);
+                pending.attempt = pending.attempt.saturating_add(1);
+                let retry = *part;
+                self.send_part(retry, ctx);
+            } else if has_failed {
+                self.end_operation(Outcome::Unknown, ctx);
+            }
         }
     }
 }

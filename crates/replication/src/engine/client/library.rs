@@ -1,77 +1,76 @@
-//! What the client library of a protocol does for a client: it finds the tail of a chain, or remembers what a write
-//! depends on.
+//! The client libraries that two protocols need. One sends reads to the tail of a chain. The other tracks the causal
+//! dependencies of a client's next write.
 
-use super::{Client, ClientCtx, ClientEffect, PendingOperation};
-use crate::primitives::ids::{Held, KeyId, NodeId, Value, Version};
+use super::{Client, ClientCtx, ClientEffect, partition_bit};
+use crate::primitives::ids::{Held, KeyId, NodeId, PartitionId, Value, Version};
 use crate::protocol::{KnownLeader, Request};
 use crate::scenario::Scenario;
 use crate::trace::{Action, Kind, Outcome};
 
-/// The library of a protocol that needs one.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(super) enum Library {
     Chain,
     CausalDelivery,
 }
 
-/// Where a client of a chain keeps the tail among its leaders. Replicas name it after the head.
+/// The index of a chain's tail in `Client::leaders`. Replicas report the head first, then the tail.
 const TAIL: usize = 1;
 
 impl Library {
-    pub fn of(scenario: &Scenario) -> Option<Library> {
-        let chain = scenario.is_chain().then_some(Library::Chain);
-        chain.or(scenario
+    pub fn for_scenario(scenario: &Scenario) -> Option<Library> {
+        if scenario.is_chain() {
+            return Some(Library::Chain);
+        }
+        scenario
             .delivers_causally()
-            .then_some(Library::CausalDelivery))
+            .then_some(Library::CausalDelivery)
     }
 
-    pub fn equip(self, client: &mut Client) {
+    /// Adds the entry for the tail to the leaders of a chain's client.
+    pub fn init_client(self, client: &mut Client) {
         if self == Library::Chain {
             client.leaders.push(client.leaders[0]);
         }
     }
 
-    /// Looks at the effects of a client before they are performed.
-    pub fn settle(self, client: &mut Client, ctx: &mut ClientCtx<'_>) {
+    /// Goes through the effects that a client has queued, before the engine performs them.
+    pub fn after_event(self, client: &mut Client, ctx: &mut ClientCtx<'_>) {
         for effect in ctx.effects.iter_mut() {
             match (self, effect) {
-                (
-                    Library::Chain,
-                    ClientEffect::Send(
-                        node,
-                        Request::Do {
-                            action: Action::Read { .. },
-                            by_leader: true,
-                            ..
-                        },
-                    ),
-                ) => {
-                    *node = match client.leaders[TAIL] {
+                // A read for the leader goes to the tail.
+                (Library::Chain, ClientEffect::Send(target, request))
+                    if is_leader_read(request) =>
+                {
+                    *target = match client.leaders[TAIL] {
                         KnownLeader {
                             epoch: 1..,
                             node: Some(tail),
                         } => tail,
+                        // Until a replica names the tail, it is the last node.
                         _ => NodeId(ctx.scenario.structure.nodes - 1),
                     };
-                    let parts = client.busy.iter_mut().flat_map(|busy| &mut busy.parts);
-                    parts.for_each(|(_, asked, _)| *asked = *node);
+                    if let Some(pending) = &mut client.pending {
+                        pending
+                            .parts
+                            .iter_mut()
+                            .for_each(|part| part.replica = *target);
+                    }
                 }
                 (Library::CausalDelivery, ClientEffect::Note(Kind::Saw { key, held, .. })) => {
-                    depend_on(&mut client.past, *key, *held);
+                    add_dependency(&mut client.dependencies, *key, *held);
                 }
                 _ => {}
             }
         }
     }
 
-    /// An operation has ended.
-    pub fn end(self, client: &mut Client, busy: &PendingOperation, outcome: Outcome) {
-        match (self, busy.action, outcome) {
+    pub fn on_operation_end(self, client: &mut Client, action: Action, outcome: Outcome) {
+        match (self, action, outcome) {
             // The tail may have changed. The client asks before it sends its next operation.
             (Library::Chain, Action::Read { .. }, Outcome::Unknown | Outcome::Refused) => {
-                client.without_leader |= 1;
+                client.doubted_partitions |= partition_bit(PartitionId(0));
             }
-            // The write stands for all that it depends on.
+            // To depend on this write is to depend on all that it depended on, so it replaces them.
             (
                 Library::CausalDelivery,
                 Action::Write { write, key, .. },
@@ -82,40 +81,47 @@ impl Library {
                     value: Value::Absent,
                     write: Some(write),
                 };
-                client.past = vec![(key, held)];
+                client.dependencies = vec![(key, held)];
             }
             _ => {}
         }
     }
 }
 
-/// Adds a value to a client's past. It stands for the earlier ones of its key that the same leader took.
-fn depend_on(past: &mut Vec<(KeyId, Held)>, key: KeyId, seen: Held) {
-    let Some(new) = seen.version else { return };
-    past.retain(|(of, held)| {
-        let is_replaced = held.version.is_some_and(|old| follows(new, old));
-        !(*of == key && held.write <= seen.write && is_replaced)
+fn is_leader_read(request: &Request) -> bool {
+    matches!(
+        request,
+        Request::Do {
+            action: Action::Read { .. },
+            by_leader: true,
+            ..
+        }
+    )
+}
+
+/// Adds a value that a client has read to its dependencies, and removes the older ones of that key which it implies.
+fn add_dependency(dependencies: &mut Vec<(KeyId, Held)>, key: KeyId, new: Held) {
+    let Some(new_version) = new.version else {
+        return;
+    };
+    dependencies.retain(|(old_key, old)| {
+        let is_implied = old.version.is_some_and(|old| implies(new_version, old));
+        !(*old_key == key && old.write <= new.write && is_implied)
     });
-    if !past.contains(&(key, seen)) {
-        past.push((key, seen));
+    if !dependencies.contains(&(key, new)) {
+        dependencies.push((key, new));
     }
 }
 
-/// Whether a replica that has the one version has the other too.
-fn follows(new: Version, old: Version) -> bool {
+/// Whether a replica that has the new version has the old one too.
+fn implies(new: Version, old: Version) -> bool {
     use Version::{Dotted, Revision, Stamp};
     new.covers(&old)
         && match (new, old) {
-            (Dotted { seen, .. }, Dotted { seen: before, .. }) => seen.covers_all(&before),
-            (
-                Stamp {
-                    coordinator: one, ..
-                },
-                Stamp {
-                    coordinator: other, ..
-                },
-            )
-            | (Revision { node: one, .. }, Revision { node: other, .. }) => one == other,
+            (Dotted { seen, .. }, Dotted { seen: old_seen, .. }) => seen.covers_all(&old_seen),
+            // These only if the same leader took both writes.
+            (Stamp { coordinator: a, .. }, Stamp { coordinator: b, .. })
+            | (Revision { node: a, .. }, Revision { node: b, .. }) => a == b,
             _ => false,
         }
 }

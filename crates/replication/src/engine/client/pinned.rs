@@ -13,22 +13,24 @@ use crate::scenario::{ProtocolKind, fields};
 pub(crate) fn reroute(client: &mut Client, ctx: &mut ClientCtx<'_>) {
     let (scenario, structure) = (ctx.scenario, &ctx.scenario.structure);
     for effect in ctx.effects.iter_mut() {
-        let ClientEffect::Send(
-            node,
-            Request::Do {
-                op,
-                partition,
-                by_leader,
-                terms,
-                ..
-            },
-        ) = effect
+        let ClientEffect::Send(node, request) = effect else {
+            continue;
+        };
+        let Request::Do {
+            op,
+            partition,
+            by_leader,
+            terms,
+            ..
+        } = request
         else {
             continue;
         };
         // Only the first attempt is pinned, so that a read which a stale replica refuses can still go to the leader.
-        let route = scenario.route(*op).filter(|_| terms.attempt == 0);
-        let Some(Route { via, ask }) = route else {
+        if terms.attempt > 0 {
+            continue;
+        }
+        let Some(Route { via, ask }) = scenario.route(*op) else {
             continue;
         };
         let has_leaders = structure.kind != ProtocolKind::Leaderless;
@@ -50,14 +52,18 @@ pub(crate) fn reroute(client: &mut Client, ctx: &mut ClientCtx<'_>) {
         // Behind a proxy, the client can reach no replica directly.
         let target = structure.proxy().or(via).or(ask.first().copied());
         let target = target.unwrap_or(*node);
-        // A replica that is asked by name answers, whether it leads or not.
-        *by_leader &= via.is_some() || target == *node && !scenario.is_chain();
+        // A replica that is named in `ask` answers, whether it leads or not.
+        let is_asked_by_name = via.is_none() && (target != *node || scenario.is_chain());
+        *by_leader &= !is_asked_by_name;
         *node = target;
         // After a timeout, the client must suspect the replica that really got the request.
-        let parts = client.busy.iter_mut().flat_map(|busy| &mut busy.parts);
-        for (pending_partition, sent_to, _) in parts {
-            if *pending_partition == *partition {
-                *sent_to = target;
+        for part in client
+            .pending
+            .iter_mut()
+            .flat_map(|pending| &mut pending.parts)
+        {
+            if part.partition == *partition {
+                part.replica = target;
             }
         }
     }

@@ -1,7 +1,8 @@
-//! Lets replicas and clients handle something, and performs their effects.
+//! Calls the event handlers of replicas and clients, and performs the effects that they queue (messages, timers, disk writes).
 //!
-//! An effect is read where it lies, and what it owns is moved last: a copy of what was just written makes the processor
-//! wait. What owns nothing is forgotten, because dropping it would cost a call.
+//! This is the hot path, and its loops avoid copies. They look at each effect in place, and move its payload out only at the end,
+//! because copying memory that was just written stalls the processor. An effect that owns no memory is passed to `forget`, which
+//! saves the call to its drop code.
 
 use std::mem::{forget, take};
 
@@ -16,9 +17,13 @@ use crate::protocol::{Ctx, Effect, Replica, Reply, Request};
 use crate::trace::{DetailKind, Kind, Seq, Sink};
 
 impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
-    /// Lets a replica handle something, if it is up, and performs its effects.
+    /// Calls `handle` on a node's replica, if the node is up, and performs its effects.
     #[cfg_attr(not(any(feature = "parts", debug_assertions)), inline(always))]
-    pub(super) fn replica(&mut self, node: NodeId, handle: impl FnOnce(&mut R, &mut Ctx<'_, R>)) {
+    pub(super) fn run_replica(
+        &mut self,
+        node: NodeId,
+        handle: impl FnOnce(&mut R, &mut Ctx<'_, R>),
+    ) {
         let world = &mut *self.world;
         let machine = &mut world.nodes[index(node)];
         let skew_us = machine.skew_us;
@@ -38,29 +43,33 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
             replica.assert_invariants();
         }
         let details = replica.take_details();
-        // In the page, each caller would pay for the shortcut in size.
+        // Usually there are no details, which the rest of this function exploits. The page's build (`parts`) skips that
+        // shortcut, because each caller would have its own copy of it.
         if cfg!(feature = "parts") || details.capacity() > 0 {
-            return self.perform_with(node, details);
+            return self.perform_effects_and_details(node, details);
         }
         forget(details);
         if !world.scratch.effects.is_empty() {
-            self.perform_all(node, &[]);
+            self.perform_effects(node, &[]);
         }
     }
 
     #[inline(never)]
-    fn perform_with(&mut self, node: NodeId, details: Vec<DetailKind>) {
-        self.perform_all(node, &details);
+    fn perform_effects_and_details(&mut self, node: NodeId, details: Vec<DetailKind>) {
+        self.perform_effects(node, &details);
         if !details.is_empty() {
-            details.into_iter().for_each(|kind| self.detail(kind));
+            details
+                .into_iter()
+                .for_each(|kind| self.record_detail(kind));
         }
     }
 
+    /// Performs the effects that a replica has queued, in order. `details` may have values to return with a reply.
     #[inline(never)]
-    fn perform_all(&mut self, node: NodeId, details: &[DetailKind]) {
+    fn perform_effects(&mut self, node: NodeId, details: &[DetailKind]) {
         let mut effects = take(&mut self.world.scratch.effects);
-        let mut left = effects.drain(..);
-        while let Some(effect) = left.as_slice().first() {
+        let mut remaining = effects.drain(..);
+        while let Some(effect) = remaining.as_slice().first() {
             // New settings reach a paused replica too, which may set a timer for them.
             debug_assert!(
                 !self.world.nodes[index(node)].paused
@@ -69,23 +78,27 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
             );
             match *effect {
                 Effect::Send(to, ref message) => {
-                    let (from, era) = (node, self.world.era);
-                    if let Some(leaves) = self.wait_in_stream(from, to, message) {
-                        if let Some(Effect::Send(_, message)) = left.next() {
-                            self.leave_at(leaves, from, to, message);
+                    let (from, generation) = (node, self.world.generation);
+                    if let Some(departure) = self.departure_time(from, to, message) {
+                        if let Some(Effect::Send(_, message)) = remaining.next() {
+                            self.schedule_departure(departure, from, to, message);
                         }
                         continue;
                     }
-                    let arrival = self.send_to_peer(from, to, era, message);
-                    if let Some(Effect::Send(_, message)) = left.next()
-                        && let Some(arrival) = arrival
+                    let delivery = self.send_to_peer(from, to, generation, message);
+                    if let Some(Effect::Send(_, message)) = remaining.next()
+                        && let Some(delivery) = delivery
                     {
-                        arrival.set_packet(Packet::Peer { from, era, message });
+                        delivery.set_packet(Packet::Peer {
+                            from,
+                            generation,
+                            message,
+                        });
                     }
                     continue;
                 }
                 Effect::Reply(..) | Effect::Persist(_) => {
-                    match left.next() {
+                    match remaining.next() {
                         Some(Effect::Reply(client, reply)) => {
                             self.send_reply(node, client, reply, details)
                         }
@@ -98,11 +111,11 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
                     self.set_timer(node, timer, self.world.now.after_us(after_us))
                 }
                 Effect::CancelTimer(timer) => self.cancel_timer(node, timer),
-                Effect::Note(ref kind) => _ = self.note(kind),
+                Effect::Note(ref kind) => _ = self.record_note(kind),
             }
-            forget(left.next());
+            forget(remaining.next());
         }
-        forget(left);
+        forget(remaining);
         in_place::fill(&mut self.world.scratch.effects, effects);
     }
 
@@ -125,8 +138,8 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
         );
     }
 
-    /// Lets a client handle something, and performs its effects.
-    pub(super) fn client(
+    /// Calls `handle` on a client, and performs its effects.
+    pub(super) fn run_client(
         &mut self,
         client: ClientId,
         handle: impl FnOnce(&mut Client, &mut ClientCtx<'_>),
@@ -137,29 +150,29 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
             scenario: &world.scenario,
             settings: &world.settings,
             chance: &mut world.rng,
-            writes: &mut world.writes,
-            operations: &mut world.operations,
+            writes: &mut world.write_count,
+            operations: &mut world.operation_count,
             effects: &mut world.scratch.client_effects,
         };
-        let acting = usize::from(client.0);
-        handle(&mut world.clients[acting], &mut ctx);
-        let has_application = world.clients[acting].has_application();
-        let woken =
-            has_application.then(|| application::settle(&mut world.clients, acting, &mut ctx));
-        self.perform_all_for(client);
-        for &(client, after_us) in woken.as_deref().unwrap_or_default() {
+        let client_index = usize::from(client.0);
+        handle(&mut world.clients[client_index], &mut ctx);
+        let has_application = world.clients[client_index].has_application();
+        let wake_ups = has_application
+            .then(|| application::after_event(&mut world.clients, client_index, &mut ctx));
+        self.perform_client_effects(client);
+        for &(client, after_us) in wake_ups.as_deref().unwrap_or_default() {
             self.schedule_after(after_us, EventKind::ClientWake { client }, self.cause);
         }
     }
 
-    /// As [`Step::perform_all`], for a client.
-    fn perform_all_for(&mut self, client: ClientId) {
+    /// Performs the effects that a client has queued, in order.
+    fn perform_client_effects(&mut self, client: ClientId) {
         let mut effects = take(&mut self.world.scratch.client_effects);
-        let mut left = effects.drain(..);
-        while let Some(effect) = left.as_slice().first() {
+        let mut remaining = effects.drain(..);
+        while let Some(effect) = remaining.as_slice().first() {
             match *effect {
                 ClientEffect::Send(..) => {
-                    if let Some(ClientEffect::Send(to, request)) = left.next() {
+                    if let Some(ClientEffect::Send(to, request)) = remaining.next() {
                         self.send_request(client, to, request);
                     }
                     continue;
@@ -173,23 +186,23 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
                 }
                 ClientEffect::Timeout(op, after_us) => self.set_timeout(op, after_us),
                 ClientEffect::Note(ref kind) => {
-                    self.cause = Some(self.note(kind));
-                    if !self.world.deferred.is_empty() {
+                    self.cause = Some(self.record_note(kind));
+                    if !self.world.awaiting_trigger.is_empty() {
                         self.schedule_triggered(kind);
                     }
                 }
             }
-            forget(left.next());
+            forget(remaining.next());
         }
-        forget(left);
+        forget(remaining);
         in_place::fill(&mut self.world.scratch.client_effects, effects);
     }
 
     #[inline(never)]
     fn send_request(&mut self, client: ClientId, to: NodeId, request: Request) {
         let (kind, topic, carries) = describe_request(&request);
-        let past = &self.world.clients[usize::from(client.0)].past;
-        let packet = Packet::Request(request, past.clone());
+        let dependencies = &self.world.clients[usize::from(client.0)].dependencies;
+        let packet = Packet::Request(request, dependencies.clone());
         self.send(
             Place::Client(client),
             Place::Node(to),
@@ -200,11 +213,11 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
         );
     }
 
-    /// Records what a replica or a client has noted.
+    /// Adds a replica's or a client's note to the trace.
     #[inline(never)]
-    fn note(&mut self, kind: &Kind) -> Seq {
+    fn record_note(&mut self, kind: &Kind) -> Seq {
         if self.world.settings.options.driver_retries {
-            return self.note_with_retries(*kind);
+            return self.record_note_with_retries(*kind);
         }
         self.record(*kind)
     }
@@ -212,7 +225,7 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
     /// A driver's retry puts a write into the new leader's log, while the old leader may still show its copy. To a client both
     /// are the same write, so it sees both with the version of the retry.
     #[cold]
-    fn note_with_retries(&mut self, mut kind: Kind) -> Seq {
+    fn record_note_with_retries(&mut self, mut kind: Kind) -> Seq {
         let last_appended = &mut self.world.last_appended;
         match &mut kind {
             Kind::Appended {

@@ -1,6 +1,6 @@
 //! The machines that replicas run on: their timers, their disks, and the events that wait during a pause.
 
-use super::{Armed, Event, EventKind, Node, Step, Way, index};
+use super::{Event, EventKind, Machine, Step, TimerState, index};
 use crate::primitives::ids::{NodeId, Place};
 use crate::primitives::jitter::DISK_CHANGES_US;
 use crate::primitives::rng::DrawAddress;
@@ -8,81 +8,63 @@ use crate::primitives::time::SimTime;
 use crate::protocol::{Disk, Replica};
 use crate::trace::{Kind, Seq, Sink};
 
-/// The time between two flushes is cut into this many turns, so that each replica's disk has its own.
-const FLUSH_TURNS: u64 = 16;
+/// The flush interval is divided into this many phases, so that each replica's disk flushes at a different time.
+const FLUSH_PHASES: u64 = 16;
 
 impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
     /// Whether the replica that would handle this event is paused.
-    pub(super) fn is_paused_for(&self, what: &EventKind<R>) -> bool {
-        match what {
-            EventKind::Deliver {
-                way:
-                    Way {
-                        to: Place::Node(node),
-                        ..
-                    },
-                ..
-            }
-            | EventKind::Leave { from: node, .. }
-            | EventKind::Timer { node, .. } => self.world.nodes[index(*node)].paused,
-            _ => false,
-        }
+    pub(super) fn is_paused_for(&self, kind: &EventKind<R>) -> bool {
+        (kind.pausable_node()).is_some_and(|node| self.world.nodes[index(node)].paused)
     }
 
-    /// Keeps an event for a paused replica until it is resumed.
-    pub(super) fn hold_back(&mut self, what: EventKind<R>) {
+    /// Keeps an event for a paused replica until it is resumed. Drops the event of an outdated timer.
+    pub(super) fn defer_until_resumed(&mut self, kind: EventKind<R>) {
         let (cause, now) = (self.cause, self.world.now);
-        let (EventKind::Deliver {
-            way: Way {
-                to: Place::Node(node),
-                ..
-            },
-            ..
-        }
-        | EventKind::Leave { from: node, .. }
-        | EventKind::Timer { node, .. }) = &what
-        else {
+        let Some(node) = kind.pausable_node() else {
             return;
         };
-        let machine = &mut self.world.nodes[index(*node)];
-        let still_counts = match &what {
-            EventKind::Timer { life, timer, .. } => {
-                let armed = machine.timers.get(*timer);
-                machine.life == *life && armed.is_some_and(|armed| armed.queued == now)
+        let machine = &mut self.world.nodes[index(node)];
+        let is_current = match &kind {
+            EventKind::Timer {
+                incarnation, timer, ..
+            } => {
+                let state = machine.timers.get(*timer);
+                machine.incarnation == *incarnation
+                    && state.is_some_and(|state| state.queued_for == now)
             }
             _ => true,
         };
-        if still_counts {
-            machine.waiting.push(Event { cause, what });
+        if is_current {
+            machine.deferred.push(Event { cause, kind });
         }
     }
 
-    /// Writes to the disk, after all earlier writes.
+    /// Starts a disk write, which finishes after all earlier ones.
     #[inline(never)]
     pub(super) fn persist(&mut self, node: NodeId, change: <R::Disk as Disk>::Change) {
         let now = self.world.now;
-        let disk = DrawAddress::disk(node);
+        let address = DrawAddress::disk(node);
         let (delay, rng) = (&self.world.settings.disk, &mut self.world.rng);
-        let disk_us = rng.delay_us(delay, disk, now, DISK_CHANGES_US);
+        let disk_us = rng.delay_us(delay, address, now, DISK_CHANGES_US);
         let machine = &mut self.world.nodes[index(node)];
         // Writes finish in order, even if the disk has become faster in between.
-        machine.disk_free = machine.disk_free.max(now.after_us(disk_us));
-        let (at, life) = (machine.disk_free, machine.life);
+        machine.disk_idle_at = machine.disk_idle_at.max(now.after_us(disk_us));
+        let (at, incarnation) = (machine.disk_idle_at, machine.incarnation);
         self.world.quiescence.mark_activity(at);
-        self.world.queue.push(
-            at,
-            Event {
-                cause: self.cause,
-                what: EventKind::Persisted { node, life, change },
-            },
-        );
+        let kind = EventKind::Persisted {
+            node,
+            incarnation,
+            change,
+        };
+        let cause = self.cause;
+        self.world.queue.push(at, Event { cause, kind });
     }
 
-    /// A power cut loses what the disk had not flushed.
-    pub(super) fn lose_cache(&mut self, node: NodeId, crashed: Seq) {
+    /// Loses what the disk had not flushed, as a power cut does. `crashed` is the record of the crash.
+    pub(super) fn lose_disk_cache(&mut self, node: NodeId, crashed: Seq) {
         let (now, flush_us) = (self.world.now, self.world.settings.flush_us);
         let machine = &mut self.world.nodes[index(node)];
-        machine.flush(node, now, flush_us);
+        machine.track_flush(node, now, flush_us);
         let Some((as_of, flushed)) = machine.flushed.take() else {
             return;
         };
@@ -98,24 +80,25 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
         }
     }
 
-    pub(super) fn persisted(&mut self, node: NodeId, change: <R::Disk as Disk>::Change) {
+    pub(super) fn notify_persisted(&mut self, node: NodeId, change: <R::Disk as Disk>::Change) {
         let cause = self.cause;
         let machine = &mut self.world.nodes[index(node)];
         if machine.paused {
-            let what = EventKind::PersistedMeanwhile { node, change };
-            machine.waiting.push(Event { cause, what });
+            let kind = EventKind::PersistedMeanwhile { node, change };
+            machine.deferred.push(Event { cause, kind });
         } else {
-            self.replica(node, |replica, ctx| replica.on_persisted(change, ctx));
+            self.run_replica(node, |replica, ctx| replica.on_persisted(change, ctx));
         }
     }
 
-    pub(super) fn timer(&mut self, node: NodeId, life: u32, timer: R::Timer) {
+    /// Fires a timer, or queues its event again if the timer was moved to a later time. Ignores an outdated event.
+    pub(super) fn on_timer_event(&mut self, node: NodeId, incarnation: u32, timer: R::Timer) {
         let now = self.world.now;
         let machine = &mut self.world.nodes[index(node)];
-        let Some(armed) = machine
+        let Some(state) = machine
             .timers
             .get_mut(timer)
-            .filter(|armed| machine.life == life && armed.queued == now)
+            .filter(|state| machine.incarnation == incarnation && state.queued_for == now)
         else {
             return;
         };
@@ -123,21 +106,21 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
             machine.replica.is_some() && !machine.paused,
             "only the timers of a running replica go off"
         );
-        match armed.at {
+        match state.fires_at {
             Some(at) if at > now => {
-                armed.queued = at;
-                self.world.queue.push(
-                    at,
-                    Event {
-                        cause: self.cause,
-                        what: EventKind::Timer { node, life, timer },
-                    },
-                );
+                state.queued_for = at;
+                let kind = EventKind::Timer {
+                    node,
+                    incarnation,
+                    timer,
+                };
+                let cause = self.cause;
+                self.world.queue.push(at, Event { cause, kind });
             }
             at => {
                 machine.timers.remove(timer);
                 if at.is_some() {
-                    self.replica(node, |replica, ctx| replica.on_timer(timer, ctx));
+                    self.run_replica(node, |replica, ctx| replica.on_timer(timer, ctx));
                 }
             }
         }
@@ -145,50 +128,63 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
 
     pub(super) fn cancel_timer(&mut self, node: NodeId, timer: R::Timer) {
         let timers = &mut self.world.nodes[index(node)].timers;
-        // Its event stays in the queue. Only a timer that may be set again needs to know that.
+        // The timer's event stays in the queue. Only a timer that may be set again needs to remember that.
         if R::is_set_once(timer) {
             timers.remove(timer);
-        } else if let Some(armed) = timers.get_mut(timer) {
-            armed.at = None;
+        } else if let Some(state) = timers.get_mut(timer) {
+            state.fires_at = None;
         }
     }
 
+    /// Sets a timer. A new event is queued only if the timer has none at or before `at`.
     pub(super) fn set_timer(&mut self, node: NodeId, timer: R::Timer, at: SimTime) {
         let machine = &mut self.world.nodes[index(node)];
-        let life = machine.life;
-        let unset = Armed {
-            at: None,
-            queued: SimTime(u64::MAX),
+        let incarnation = machine.incarnation;
+        let unset = TimerState {
+            fires_at: None,
+            queued_for: SimTime(u64::MAX),
         };
-        let armed = machine.timers.or_insert(timer, unset);
-        armed.at = Some(at);
-        if armed.queued <= at {
+        let state = machine.timers.or_insert(timer, unset);
+        state.fires_at = Some(at);
+        if state.queued_for <= at {
             return;
         }
-        armed.queued = at;
-        self.world.queue.push(
-            at,
-            Event {
-                cause: self.cause,
-                what: EventKind::Timer { node, life, timer },
-            },
-        );
+        state.queued_for = at;
+        let kind = EventKind::Timer {
+            node,
+            incarnation,
+            timer,
+        };
+        let cause = self.cause;
+        self.world.queue.push(at, Event { cause, kind });
     }
 }
 
-impl<R: Replica> Node<R> {
-    /// Called before the disk changes. Keeps a copy of the disk if its cache was flushed since the last copy. The
-    /// replicas' disks flush at different times.
-    pub(super) fn flush(&mut self, node: NodeId, now: SimTime, every_us: Option<u64>) {
-        let Some(every_us) = every_us else {
+impl<R: Replica> EventKind<R> {
+    /// The node whose pause delays this event, if a pause can.
+    fn pausable_node(&self) -> Option<NodeId> {
+        match self {
+            EventKind::Deliver { envelope, .. } if let Place::Node(node) = envelope.to => {
+                Some(node)
+            }
+            EventKind::Depart { from: node, .. } | EventKind::Timer { node, .. } => Some(*node),
+            _ => None,
+        }
+    }
+}
+
+impl<R: Replica> Machine<R> {
+    /// Called before the disk changes. Keeps a copy of the disk if its cache was flushed since the last copy.
+    pub(super) fn track_flush(&mut self, node: NodeId, now: SimTime, interval_us: Option<u64>) {
+        let Some(interval_us) = interval_us else {
             self.flushed = None;
             return;
         };
-        let turn_us = every_us / FLUSH_TURNS * u64::from(node.0);
-        let last = (now.0 + turn_us) / every_us * every_us;
-        let last = SimTime(last.saturating_sub(turn_us));
-        if self.flushed.as_ref().is_none_or(|(at, _)| *at < last) {
-            self.flushed = Some((last, self.disk.clone()));
+        let phase_us = interval_us / FLUSH_PHASES * u64::from(node.0);
+        let last_flush = (now.0 + phase_us) / interval_us * interval_us;
+        let last_flush = SimTime(last_flush.saturating_sub(phase_us));
+        if self.flushed.as_ref().is_none_or(|(at, _)| *at < last_flush) {
+            self.flushed = Some((last_flush, self.disk.clone()));
         }
     }
 }

@@ -1,4 +1,4 @@
-//! The properties of each kind of message: whether it is ordered, its delay, and what it carries.
+//! The properties of each kind of message: whether it is ordered, which delay it has, and how requests and replies are described.
 
 use crate::primitives::delay::Delay;
 use crate::primitives::ids::{OpId, PartitionId, WriteId};
@@ -8,16 +8,16 @@ use crate::scenario::NetworkSettings;
 use crate::trace::{Action, Carries, MessageKind};
 
 /// Whether messages of this kind arrive in order and only once: the streams of logs and updates.
-pub(crate) fn is_ordered(message: MessageKind) -> bool {
+pub(crate) fn is_ordered(kind: MessageKind) -> bool {
     use MessageKind as M;
-    matches!(message, M::Append | M::Snapshot | M::Replicate)
+    matches!(kind, M::Append | M::Snapshot | M::Replicate)
 }
 
-/// Whether it is one of the four legs of a leaderless request, or takes as long as one.
-pub(super) fn is_leg(message: MessageKind) -> bool {
+/// Whether the message is one of the four legs of a leaderless request (W, A, R or S: write, ack, read, response), or takes as long.
+pub(super) fn is_quorum_leg(kind: MessageKind) -> bool {
     use MessageKind as M;
     matches!(
-        message,
+        kind,
         M::Store
             | M::Hint
             | M::Handoff
@@ -34,13 +34,14 @@ pub(super) fn is_leg(message: MessageKind) -> bool {
 }
 
 /// Whether no message is lost, duplicated or reordered by chance.
-pub(super) fn is_sure(network: &NetworkSettings) -> bool {
+pub(super) fn is_reliable(network: &NetworkSettings) -> bool {
     network.loss_ppm == 0 && network.duplicate_ppm == 0 && network.reorder_ppm == 0
 }
 
-pub(super) fn delay(network: &NetworkSettings, message: MessageKind) -> &Delay {
+/// The distribution of the delay of this kind of message.
+pub(super) fn delay(network: &NetworkSettings, kind: MessageKind) -> &Delay {
     use MessageKind as M;
-    match message {
+    match kind {
         M::Write
         | M::Read
         | M::Done
@@ -72,6 +73,7 @@ pub(super) fn delay(network: &NetworkSettings, message: MessageKind) -> &Delay {
     }
 }
 
+/// The request's kind, the topic that addresses its random draws, and what the trace shows of its content.
 pub(crate) fn describe_request(request: &Request) -> (MessageKind, Topic, Carries) {
     match *request {
         Request::Do {
@@ -81,86 +83,66 @@ pub(crate) fn describe_request(request: &Request) -> (MessageKind, Topic, Carrie
             ref terms,
             ..
         } => {
-            let topic = Topic {
-                partition,
-                attempt: terms.attempt.into(),
-                ..Topic::of(op)
+            let (kind, write) = match action {
+                Action::Write { write, .. } => (MessageKind::Write, Some(write)),
+                Action::Read { .. } => (MessageKind::Read, None),
             };
-            let carries = Carries {
-                op: Some(op),
-                partition: Some(partition),
-                ..Carries::default()
-            };
-            match action {
-                Action::Write { write, .. } => (
-                    MessageKind::Write,
-                    topic,
-                    Carries {
-                        write: Some(write),
-                        ..carries
-                    },
-                ),
-                Action::Read { .. } => (MessageKind::Read, topic, carries),
-            }
+            let (kind, mut topic, carries) = describe_operation(kind, op, partition, write);
+            topic.attempt = terms.attempt.into();
+            (kind, topic, carries)
         }
-        Request::Ask { number, .. } => (
-            MessageKind::Ask,
-            Topic::counted(number, PartitionId(0)),
-            Carries::default(),
-        ),
+        Request::Ask { number, .. } => describe_probe(MessageKind::Ask, number),
     }
 }
 
+/// As [`describe_request`], for a reply.
 pub(crate) fn describe_reply(reply: &Reply) -> (MessageKind, Topic, Carries) {
-    let of = |op: OpId, partition: PartitionId| {
-        let carries = Carries {
-            op: Some(op),
-            partition: Some(partition),
-            ..Carries::default()
-        };
-        (
-            Topic {
-                partition,
-                ..Topic::of(op)
-            },
-            carries,
-        )
-    };
-    match reply {
-        Reply::Done { op, .. } => {
-            let (topic, carries) = of(*op, PartitionId(0));
-            (MessageKind::Done, topic, carries)
-        }
+    use MessageKind as M;
+    let (kind, op, partition, write) = match *reply {
+        Reply::Done { op, .. } => (M::Done, op, PartitionId(0), None),
         Reply::Answer {
             op,
             partition,
-            items,
+            ref items,
             ..
         } => {
-            let (topic, carries) = of(*op, *partition);
-            let write: Option<WriteId> = items.first().and_then(|(_, _, held)| held.write);
-            (MessageKind::Answer, topic, Carries { write, ..carries })
+            let write = items.first().and_then(|(_, _, held)| held.write);
+            (M::Answer, op, partition, write)
         }
-        Reply::NotLeader { op, partition, .. } => {
-            let (topic, carries) = of(*op, *partition);
-            (MessageKind::NotLeader, topic, carries)
-        }
-        Reply::TooStale { op, partition } => {
-            let (topic, carries) = of(*op, *partition);
-            (MessageKind::TooStale, topic, carries)
-        }
-        Reply::PositionLost { op, partition } => {
-            let (topic, carries) = of(*op, *partition);
-            (MessageKind::PositionLost, topic, carries)
-        }
-        Reply::Refused { op } => {
-            let (topic, carries) = of(*op, PartitionId(0));
-            (MessageKind::Refused, topic, carries)
-        }
-        Reply::Told { number, .. } => (
-            MessageKind::Told,
-            Topic::counted(*number, PartitionId(0)),
-            Carries::default(),
-        ),
-    }
+        Reply::NotLeader { op, partition, .. } => (M::NotLeader, op, partition, None),
+        Reply::TooStale { op, partition } => (M::TooStale, op, partition, None),
+        Reply::PositionLost { op, partition } => (M::PositionLost, op, partition, None),
+        Reply::Refused { op } => (M::Refused, op, PartitionId(0), None),
+        Reply::Told { number, .. } => return describe_probe(M::Told, number),
+    };
+    describe_operation(kind, op, partition, write)
+}
+
+#[inline]
+fn describe_operation(
+    kind: MessageKind,
+    op: OpId,
+    partition: PartitionId,
+    write: Option<WriteId>,
+) -> (MessageKind, Topic, Carries) {
+    let topic = Topic {
+        partition,
+        ..Topic::of(op)
+    };
+    let carries = Carries {
+        op: Some(op),
+        partition: Some(partition),
+        write,
+        ..Carries::default()
+    };
+    (kind, topic, carries)
+}
+
+/// Describes a client's question who leads, or its answer. `number` counts the client's questions.
+fn describe_probe(kind: MessageKind, number: u32) -> (MessageKind, Topic, Carries) {
+    (
+        kind,
+        Topic::counted(number, PartitionId(0)),
+        Carries::default(),
+    )
 }

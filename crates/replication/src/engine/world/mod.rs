@@ -1,17 +1,18 @@
-//! The world: replicas, clients and the network between them, advanced one event at a time.
+//! The discrete-event simulation: replicas, clients and the network between them, advanced one event at a time.
 //!
-//! A world holds everything that the future depends on and nothing of the past. The trace lives in the sink, so a
-//! world can be kept as a checkpoint. The script is read as time reaches it and never queued in advance. So later
+//! A [`World`] holds everything that the future depends on. The trace goes to a [`Sink`], so a clone of a world is a checkpoint.
+//! The scenario's script (its faults and other interventions) is read as time reaches it, and never queued in advance. So later
 //! entries can't change what happens before them.
 //!
-//! This file has the state and the event loop. Each file in the folder `world` does one part of a step.
+//! This file has the state and the event loop. Each submodule does one part of a step.
 //!
-//! Native code inlines the path of a message, which saves copies of it. The page does not: that would make it larger.
+//! Native code inlines the path of a message, which saves copies of it. The web page's build (feature `parts`) does not, to stay small.
 
 mod connections;
 mod effects;
 mod interventions;
 mod machines;
+mod message_faults;
 pub(crate) mod messages;
 mod network;
 mod plain_network;
@@ -19,7 +20,6 @@ mod restores;
 mod timeouts;
 mod triggers;
 mod views;
-mod wire;
 
 use std::sync::Arc;
 
@@ -43,7 +43,7 @@ use crate::scenario::{Scenario, Settings, Structure, Target, Trigger};
 use crate::trace::{Detail, DetailKind, Kind, MessageKind, Record, Seq, Sink};
 use crate::view::End;
 
-/// A simulated system at a moment.
+/// The state of a simulated system whose replicas are of type `R`.
 #[derive(Clone, Debug, PartialEq)]
 pub struct World<R: Replica> {
     scenario: Arc<Scenario>,
@@ -51,41 +51,41 @@ pub struct World<R: Replica> {
     rng: Rng,
     now: SimTime,
     queue: Queue<Event<R>>,
-    nodes: Vec<Node<R>>,
+    nodes: Vec<Machine<R>>,
     clients: Vec<Client>,
     /// By client.
     timeouts: Vec<Timeouts>,
+    /// The ordered channels between replicas.
     streams: Streams,
     faults: Faults,
     backups: BackupStore<R::Disk>,
     quiescence: QuiescenceDetector,
     /// Whether the next run of the backup job is in the queue.
     backup_queued: bool,
-    /// How often the whole system was restored. Messages between replicas from before the last restore are void.
-    era: u32,
-    /// How many entries of the script have been carried out.
-    scripted: usize,
-    /// The entries of the script that wait for an operation, by their index.
-    deferred: Vec<(usize, Trigger)>,
-    /// The replica that was last crashed or paused as "leader".
+    /// How often the whole system was restored. Messages between replicas from an earlier generation are not delivered.
+    generation: u32,
+    next_script_index: usize,
+    /// The script entries that wait for an operation to begin or end, with their indices.
+    awaiting_trigger: Vec<(usize, Trigger)>,
+    /// The replica that the script last crashed or paused under the name "leader".
     stopped_leader: Option<NodeId>,
-    /// How many messages of each kind were sent on each way. Only counted if the scenario decides when some arrive.
-    counted: Ordered<(Place, Place, MessageKind), u32>,
+    /// How many messages were sent, by sender, receiver and kind. Only counted if the scenario fixes some arrival times.
+    sent_counts: Ordered<(Place, Place, MessageKind), u32>,
     /// Where each write was last appended to a log. Only kept with `driver_retries`.
     last_appended: Ordered<WriteId, Position>,
-    records: u32,
-    details: u32,
-    operations: u32,
-    writes: u32,
-    in_flight: u32,
+    record_count: u32,
+    detail_count: u32,
+    operation_count: u32,
+    write_count: u32,
+    in_flight_count: u32,
     ended: Option<End>,
     scratch: Scratch<R>,
 }
 
-/// What only saves time, and so is not part of the state.
+/// Buffers and caches. They only save time, so cloning and comparing ignore them.
 #[derive(Debug)]
 struct Scratch<R: Replica> {
-    /// Empty between steps, as is the next one.
+    /// Both lists of effects are empty between steps.
     effects: Vec<Effect<R>>,
     client_effects: Vec<ClientEffect>,
     /// See [`World::for_many_seeds`].
@@ -114,7 +114,7 @@ impl<R: Replica> PartialEq for Scratch<R> {
     }
 }
 
-/// What every run of a scenario begins with. It is computed once, since that takes time.
+/// The part of a world's initial state that takes time to compute, so that runs with different seeds can share it.
 #[derive(Clone, Debug)]
 pub(crate) struct Fresh {
     settings: Arc<Settings>,
@@ -122,7 +122,6 @@ pub(crate) struct Fresh {
 }
 
 impl Fresh {
-    /// Computes the start for a scenario.
     pub fn of(scenario: &Scenario) -> Self {
         let settings = &scenario.settings;
         let mut quiescence = QuiescenceDetector::new(0);
@@ -134,37 +133,37 @@ impl Fresh {
     }
 }
 
-/// A place for a replica: the machine, with its disk.
+/// The machine that a replica runs on, with its disk, timers and clock.
 #[derive(Clone, Debug, PartialEq)]
-struct Node<R: Replica> {
-    /// `None` while it is down.
+struct Machine<R: Replica> {
+    /// `None` while the machine is down.
     replica: Option<R>,
     disk: R::Disk,
-    /// How often it has crashed. Timers and disk writes from an earlier life have no effect on a later one.
-    life: u32,
-    /// The disk as it was at the last flush of its cache, and when that was. `None` if it has no cache to lose.
+    /// How often the machine has crashed. Timers and disk writes of an earlier incarnation are ignored.
+    incarnation: u32,
+    /// When the disk's cache was last flushed, and the disk at that time. `None` if the disk has no cache.
     flushed: Option<(SimTime, R::Disk)>,
     /// When the disk will have finished all writes requested so far.
-    disk_free: SimTime,
-    timers: Ordered<R::Timer, Armed>,
+    disk_idle_at: SimTime,
+    timers: Ordered<R::Timer, TimerState>,
     paused: bool,
-    /// Events that reached it while it was paused.
-    waiting: Vec<Event<R>>,
-    /// How far its clock is ahead of true time, in microseconds.
+    /// Events that arrived during a pause, to be handled when it ends.
+    deferred: Vec<Event<R>>,
+    /// How far the machine's clock is ahead of true time.
     skew_us: i64,
 }
 
-impl<R: Replica> Node<R> {
-    fn renew(&mut self, id: NodeId, structure: &Structure) {
-        let Node {
+impl<R: Replica> Machine<R> {
+    fn reset(&mut self, id: NodeId, structure: &Structure) {
+        let Machine {
             replica,
             disk,
-            life,
+            incarnation,
             flushed,
-            disk_free,
+            disk_idle_at,
             timers,
             paused,
-            waiting,
+            deferred,
             skew_us,
         } = self;
         match replica {
@@ -173,61 +172,61 @@ impl<R: Replica> Node<R> {
         }
         disk.renew(structure);
         *flushed = None;
-        (*life, *disk_free, *paused, *skew_us) = (0, SimTime::ZERO, false, 0);
+        (*incarnation, *disk_idle_at, *paused, *skew_us) = (0, SimTime::ZERO, false, 0);
         timers.clear();
-        waiting.clear();
+        deferred.clear();
     }
 }
 
 /// A timer. Most timers are reset before they go off. So a timer keeps one event in the queue, which is queued again
 /// if it comes too early.
 #[derive(Clone, Copy, Debug, PartialEq)]
-struct Armed {
-    /// When it goes off; `None` once cancelled.
-    at: Option<SimTime>,
-    /// When its event in the queue comes.
-    queued: SimTime,
+struct TimerState {
+    /// `None` once the timer is cancelled.
+    fires_at: Option<SimTime>,
+    /// The time of the timer's event in the queue.
+    queued_for: SimTime,
 }
 
 #[derive(Clone, Debug, PartialEq)]
 struct Event<R: Replica> {
     cause: Option<Seq>,
-    what: EventKind<R>,
+    kind: EventKind<R>,
 }
 
 #[derive(Clone, Debug, PartialEq)]
 enum EventKind<R: Replica> {
-    /// A message that has waited at its sender leaves, unless the sender has crashed since.
-    Leave {
+    /// A message that has waited at its sender goes on the wire, unless the sender has crashed since.
+    Depart {
         from: NodeId,
         to: NodeId,
-        life: u32,
-        era: u32,
+        incarnation: u32,
+        generation: u32,
         message: R::Message,
     },
     Deliver {
-        way: Way,
+        envelope: Envelope,
         packet: Packet<R::Message>,
     },
-    /// Clients coordinate: a request or its answer passes between a client and its own coordinator.
-    Within {
+    /// A request or its reply passes between a client and its own coordinator, without the network.
+    DeliverLocally {
         to: Place,
         packet: Packet<R::Message>,
     },
     /// A lost message disappears from the wire.
     Lose {
-        way: Way,
+        envelope: Envelope,
         cut: bool,
     },
     Timer {
         node: NodeId,
-        life: u32,
+        incarnation: u32,
         timer: R::Timer,
     },
     /// The disk has finished a write.
     Persisted {
         node: NodeId,
-        life: u32,
+        incarnation: u32,
         change: <R::Disk as Disk>::Change,
     },
     /// A resumed replica learns of a write that its disk finished during the pause.
@@ -241,17 +240,17 @@ enum EventKind<R: Replica> {
         to: NodeId,
         is_open: bool,
     },
-    /// A node considers down those of these replicas, as bits, that are still silent.
+    /// The node `to` considers these replicas (as bits) down, if it still can't reach them.
     Gossip {
         to: NodeId,
         silent: u16,
     },
     BackUp,
-    /// The operation that an entry of the script waited for has come.
+    /// Runs the script entry with this index, whose trigger has fired.
     Triggered {
         index: usize,
     },
-    /// A crash whose moment was drawn.
+    /// A scripted crash at a random time.
     Crash {
         entry: u16,
         node: Target,
@@ -265,18 +264,19 @@ enum EventKind<R: Replica> {
     },
 }
 
-/// A message on the wire: its kind, its sender and its receiver.
+/// The sender, receiver and kind of a message on the wire.
 #[derive(Clone, Copy, Debug, PartialEq)]
-struct Way {
+struct Envelope {
     from: Place,
     to: Place,
-    message: MessageKind,
-    /// The stream that it belongs to, if it must arrive in order.
-    stream: Option<PartitionId>,
+    kind: MessageKind,
+    /// The partition of the message's stream, if it must arrive in order.
+    stream_partition: Option<PartitionId>,
 }
 
 #[derive(Clone, Debug, PartialEq)]
 enum Packet<M> {
+    /// A request, and the values that it depends on under causal delivery.
     Request(Request, Vec<(KeyId, Held)>),
     Reply {
         from: NodeId,
@@ -285,7 +285,7 @@ enum Packet<M> {
     },
     Peer {
         from: NodeId,
-        era: u32,
+        generation: u32,
         message: M,
     },
 }
@@ -294,17 +294,17 @@ impl<R: Replica> World<R> {
     /// A world at the start of a run.
     pub fn new(scenario: Arc<Scenario>, seed: u64) -> Self {
         let structure = &scenario.structure;
-        let places = structure.replicas().chain(structure.extras());
-        let nodes = places
-            .map(|id| Node {
+        let node_ids = structure.replicas().chain(structure.extras());
+        let nodes = node_ids
+            .map(|id| Machine {
                 replica: Some(R::new(id, structure)),
                 disk: R::Disk::empty(structure),
                 flushed: None,
-                life: 0,
-                disk_free: SimTime::ZERO,
+                incarnation: 0,
+                disk_idle_at: SimTime::ZERO,
                 timers: Ordered::default(),
                 paused: false,
-                waiting: Vec::new(),
+                deferred: Vec::new(),
                 skew_us: 0,
             })
             .collect();
@@ -315,7 +315,7 @@ impl<R: Replica> World<R> {
             settings,
             quiescence,
         } = Fresh::of(&scenario);
-        let clients = equipped(clients, &scenario);
+        let clients = with_applications(clients, &scenario);
         World {
             settings,
             rng: Rng::new(seed),
@@ -329,30 +329,29 @@ impl<R: Replica> World<R> {
             backups: BackupStore::default(),
             quiescence,
             backup_queued: false,
-            era: 0,
-            scripted: 0,
-            deferred: Vec::new(),
+            generation: 0,
+            next_script_index: 0,
+            awaiting_trigger: Vec::new(),
             stopped_leader: None,
-            counted: Ordered::default(),
+            sent_counts: Ordered::default(),
             last_appended: Ordered::default(),
-            records: 0,
-            details: 0,
-            operations: 0,
-            writes: 0,
-            in_flight: 0,
+            record_count: 0,
+            detail_count: 0,
+            operation_count: 0,
+            write_count: 0,
+            in_flight_count: 0,
             ended: None,
             scratch: Scratch::new(),
             scenario,
         }
     }
 
-    /// Resets it to what [`World::new`] returns for the same scenario and another seed. It keeps its allocated
-    /// memory.
-    pub(crate) fn renew(&mut self, fresh: &Fresh, seed: u64) {
+    /// Resets the world to the start of a run with another seed, and keeps its allocated memory.
+    pub(crate) fn renew(&mut self, initial: &Fresh, seed: u64) {
         // All fields are named, so that none is forgotten.
         let World {
             scenario,
-            settings: in_force,
+            settings: current_settings,
             rng,
             now,
             queue,
@@ -364,48 +363,49 @@ impl<R: Replica> World<R> {
             backups,
             quiescence,
             backup_queued,
-            era,
-            scripted,
-            deferred,
+            generation,
+            next_script_index,
+            awaiting_trigger,
             stopped_leader,
-            counted,
+            sent_counts,
             last_appended,
-            records,
-            details,
-            operations,
-            writes,
-            in_flight,
+            record_count,
+            detail_count,
+            operation_count,
+            write_count,
+            in_flight_count,
             ended,
             scratch: _,
         } = self;
         let structure = &scenario.structure;
-        if !Arc::ptr_eq(in_force, &fresh.settings) {
-            in_force.clone_from(&fresh.settings);
+        if !Arc::ptr_eq(current_settings, &initial.settings) {
+            current_settings.clone_from(&initial.settings);
         }
         rng.reseed(seed);
         *now = SimTime::ZERO;
         queue.clear();
         for (number, node) in nodes.iter_mut().enumerate() {
-            node.renew(NodeId(number as u8), structure);
+            node.reset(NodeId(number as u8), structure);
         }
-        clients.iter_mut().for_each(Client::renew);
+        clients.iter_mut().for_each(Client::reset);
         timeouts.fill(Timeouts::default());
         *streams = Streams::default();
         *faults = Faults::default();
         *backups = BackupStore::default();
-        quiescence.clone_from(&fresh.quiescence);
-        (*backup_queued, *era, *scripted, *stopped_leader) = (false, 0, 0, None);
-        (*records, *operations, *writes, *in_flight) = (0, 0, 0, 0);
-        (*details, *ended) = (0, None);
-        counted.clear();
+        quiescence.clone_from(&initial.quiescence);
+        (*backup_queued, *stopped_leader) = (false, None);
+        (*generation, *next_script_index) = (0, 0);
+        (*record_count, *detail_count, *operation_count) = (0, 0, 0);
+        (*write_count, *in_flight_count, *ended) = (0, 0, None);
+        sent_counts.clear();
         last_appended.clear();
-        deferred.clear();
+        awaiting_trigger.clear();
     }
 
     /// Whether no client will do anything more, whatever else happens.
     pub(crate) fn has_no_more_operations(&self) -> bool {
-        self.scripted == self.scenario.script.len()
-            && self.deferred.is_empty()
+        self.next_script_index == self.scenario.script.len()
+            && self.awaiting_trigger.is_empty()
             && self.clients.iter().all(Client::is_done)
     }
 
@@ -416,59 +416,55 @@ impl<R: Replica> World<R> {
 
     /// [`World::start`], compiled for one type of sink.
     pub(crate) fn start_into<S: Sink + ?Sized>(&mut self, sink: &mut S) {
-        let mut step = Step {
-            world: self,
-            sink,
-            cause: None,
-        };
+        let mut step = Step::new(self, sink, None);
         for i in 0..step.world.nodes.len() {
-            step.replica(NodeId(i as u8), |replica, ctx| replica.on_start(ctx));
+            step.run_replica(NodeId(i as u8), |replica, ctx| replica.on_start(ctx));
         }
         for i in 0..step.world.clients.len() {
-            step.client(ClientId(i as u8), Client::on_start);
+            step.run_client(ClientId(i as u8), Client::on_start);
         }
-        step.plan_backup();
+        step.schedule_backup();
     }
 
-    /// When the next thing happens, if anything does.
+    /// The time of the next step, if there is one.
     pub(crate) fn next_at(&self) -> Option<SimTime> {
         let event_at = self.next_event_at();
         self.quiescent_at(event_at).or(event_at)
     }
 
-    /// When the system comes to rest, if that is before the next event.
+    /// When the system becomes quiescent, if that is before the next event.
     fn quiescent_at(&self, event_at: Option<SimTime>) -> Option<SimTime> {
         let is_queue_empty = self.queue.is_empty();
         let at = self.quiescence.due(self.now, is_queue_empty)?;
         // A paused replica still has work to do, which no time will end.
-        if is_queue_empty && self.unfinished_until().is_some() {
+        if is_queue_empty && self.unfinished_work_until().is_some() {
             return None;
         }
         event_at.is_none_or(|event| at < event).then_some(at)
     }
 
-    /// When the last timer goes off that continues unfinished work.
+    /// When the last timer for unfinished work fires.
     #[cold]
-    fn unfinished_until(&self) -> Option<SimTime> {
+    fn unfinished_work_until(&self) -> Option<SimTime> {
         let timers = self.nodes.iter().flat_map(|node| node.timers.iter());
         let unfinished = timers.filter(|(timer, _)| R::is_unfinished(*timer));
-        unfinished.filter_map(|(_, armed)| armed.at).max()
+        unfinished.filter_map(|(_, state)| state.fires_at).max()
     }
 
     /// When the next event or intervention comes.
     fn next_event_at(&self) -> Option<SimTime> {
-        let scripted = self
+        let script_at = self
             .scenario
             .script
-            .get(self.scripted)
+            .get(self.next_script_index)
             .map(|entry| entry.at);
-        match (scripted, self.queue.next_at()) {
+        match (script_at, self.queue.next_at()) {
             (Some(script), Some(event)) => Some(script.min(event)),
             (script, event) => script.or(event),
         }
     }
 
-    /// Lets the next thing happen. Returns whether anything did: `false` once the run has ended.
+    /// Simulates the next event. Returns `false` once the run has ended.
     pub fn step(&mut self, sink: &mut dyn Sink) -> bool {
         self.step_into(sink)
     }
@@ -480,49 +476,44 @@ impl<R: Replica> World<R> {
         }
         // At the same instant, the script comes first, then the queue, and quiescence last. So a crash at the moment
         // of a delivery always comes before that delivery.
-        let comes_first = |at| {
-            let entry = self.scenario.script.get(self.scripted);
+        let is_next = |at| {
+            let entry = self.scenario.script.get(self.next_script_index);
             let is_queue_empty = false;
             let quiescent_at = self.quiescence.due(self.now, is_queue_empty);
             at <= self.scenario.limits.time
                 && entry.is_none_or(|entry| at < entry.at)
                 && quiescent_at.is_none_or(|quiescent_at| at <= quiescent_at)
         };
-        if let Some((at, slot)) = self.queue.pop_if(comes_first) {
+        if let Some((at, slot)) = self.queue.pop_if(is_next) {
             debug_assert!(at >= self.now, "time never goes back");
             self.now = at;
-            if let Some(Event { cause, what }) = slot.take() {
-                Step {
-                    world: self,
-                    sink,
-                    cause,
-                }
-                .dispatch(what);
+            if let Some(Event { cause, kind }) = slot.take() {
+                Step::new(self, sink, cause).dispatch(kind);
             }
         } else if !self.step_between_events(sink) {
             return false;
         }
         debug_assert!(
-            self.in_flight as usize <= self.queue.len() + self.held_back(),
+            self.in_flight_count as usize <= self.queue.len() + self.deferred_event_count(),
             "each message in flight has its event"
         );
         let limits = self.scenario.limits;
-        if self.records >= limits.records {
+        if self.record_count >= limits.records {
             self.ended = Some(End::Records);
-        } else if self.operations >= limits.operations {
+        } else if self.operation_count >= limits.operations {
             self.ended = Some(End::Operations);
-        } else if self.in_flight >= limits.in_flight {
+        } else if self.in_flight_count >= limits.in_flight {
             self.ended = Some(End::InFlight);
         }
         true
     }
 
     /// How many events wait for paused replicas.
-    fn held_back(&self) -> usize {
-        self.nodes.iter().map(|node| node.waiting.len()).sum()
+    fn deferred_event_count(&self) -> usize {
+        self.nodes.iter().map(|node| node.deferred.len()).sum()
     }
 
-    /// Takes a step that is not in the queue: the system comes to rest, or the script intervenes. Returns `false` if the
+    /// Takes a step that is not in the queue: the system becomes quiescent, or the script intervenes. Returns `false` if the
     /// run ends instead.
     #[cold]
     fn step_between_events<S: Sink + ?Sized>(&mut self, sink: &mut S) -> bool {
@@ -538,50 +529,36 @@ impl<R: Replica> World<R> {
             return false;
         }
         self.now = at;
-        if quiescent_at.is_some()
-            && let Some(until) = self.unfinished_until()
-        {
+        if quiescent_at.is_none() {
+            let (index, scenario) = (self.next_script_index, Arc::clone(&self.scenario));
+            self.next_script_index += 1;
+            let entry = &scenario.script[index];
+            match scenario.trigger(entry.entry) {
+                Some(trigger) => self.awaiting_trigger.push((index, trigger)),
+                None => Step::new(self, sink, None).intervene(entry.entry, &entry.does),
+            }
+        } else if let Some(until) = self.unfinished_work_until() {
             // A replica still has a timer for unfinished work, so the silence was not quiescence.
             self.quiescence.mark_activity(until.max(at));
-        } else if quiescent_at.is_some() {
-            let since = self.quiescence.mark_reported(at);
-            let cause = None;
-            Step {
-                world: self,
-                sink,
-                cause,
-            }
-            .record(Kind::Rested { since });
         } else {
-            self.scripted += 1;
-            let scenario = Arc::clone(&self.scenario);
-            let entry = &scenario.script[self.scripted - 1];
-            if let Some(trigger) = scenario.trigger(entry.entry) {
-                self.deferred.push((self.scripted - 1, trigger));
-                return true;
-            }
-            Step {
-                world: self,
-                sink,
-                cause: None,
-            }
-            .intervene(entry.entry, &entry.does);
+            let since = self.quiescence.mark_reported(at);
+            Step::new(self, sink, None).record(Kind::Rested { since });
         }
         true
     }
 
-    /// The same world under a scenario that differs only in the future part of its script.
+    /// A copy of the world, under a scenario that differs only in the future part of its script.
     pub(crate) fn under(&self, scenario: Arc<Scenario>) -> Self {
         let world = self.clone();
         World {
-            clients: equipped(world.clients, &scenario),
+            clients: with_applications(world.clients, &scenario),
             scenario,
             ended: None,
             ..world
         }
     }
 
-    /// When the last thing happened; the end of the run once it has ended.
+    /// The time of the last step, or the end of the run once it has ended.
     pub(crate) fn now(&self) -> SimTime {
         self.now
     }
@@ -591,9 +568,9 @@ impl<R: Replica> World<R> {
         self.ended
     }
 
-    /// How many records it has made.
+    /// How many trace records were emitted.
     pub(crate) fn records(&self) -> u32 {
-        self.records
+        self.record_count
     }
 
     /// A node's replica, unless it is down.
@@ -601,9 +578,9 @@ impl<R: Replica> World<R> {
         self.nodes[index(node)].replica.as_mut()
     }
 
-    /// How many details it has noted.
+    /// How many trace details were emitted.
     pub(crate) fn details(&self) -> usize {
-        self.details as usize
+        self.detail_count as usize
     }
 
     /// The estimated size in bytes.
@@ -613,100 +590,125 @@ impl<R: Replica> World<R> {
     }
 }
 
-/// One step: the world, where its records go, and what caused them.
+/// The context of one step: the world, the sink for its trace, and the record that causes what happens next.
 struct Step<'a, R: Replica, S: Sink + ?Sized> {
     world: &'a mut World<R>,
     sink: &'a mut S,
     cause: Option<Seq>,
 }
 
-impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
+impl<'a, R: Replica, S: Sink + ?Sized> Step<'a, R, S> {
+    #[inline(always)]
+    fn new(world: &'a mut World<R>, sink: &'a mut S, cause: Option<Seq>) -> Self {
+        Step { world, sink, cause }
+    }
+
     #[cfg_attr(not(any(feature = "parts", debug_assertions)), inline(always))]
-    fn dispatch(&mut self, what: EventKind<R>) {
+    fn dispatch(&mut self, kind: EventKind<R>) {
         // Only the script pauses a replica.
-        if self.world.scripted > 0 && self.is_paused_for(&what) {
-            return self.hold_back(what);
+        if self.world.next_script_index > 0 && self.is_paused_for(&kind) {
+            return self.defer_until_resumed(kind);
         }
-        match what {
-            EventKind::Leave {
+        match kind {
+            EventKind::Depart {
                 from,
                 to,
-                life,
-                era,
+                incarnation,
+                generation,
                 message,
             } => {
-                self.world.in_flight -= 1;
-                if self.world.nodes[index(from)].life == life
-                    && let Some(arrival) = self.send_to_peer(from, to, era, &message)
+                self.world.in_flight_count -= 1;
+                if self.world.nodes[index(from)].incarnation == incarnation
+                    && let Some(delivery) = self.send_to_peer(from, to, generation, &message)
                 {
-                    arrival.set_packet(Packet::Peer { from, era, message });
+                    delivery.set_packet(Packet::Peer {
+                        from,
+                        generation,
+                        message,
+                    });
                 }
             }
-            // Its own arm saves two copies of the message.
+            // A separate arm for messages between replicas saves two copies of the message.
             EventKind::Deliver {
-                way,
-                packet: Packet::Peer { from, era, message },
+                envelope,
+                packet:
+                    Packet::Peer {
+                        from,
+                        generation,
+                        message,
+                    },
             } => {
-                let to = match way.to {
-                    Place::Client(_) => self.world.proxy_of_clients().unwrap_or(way.to),
+                // A client that coordinates gets such messages through its proxy.
+                let to = match envelope.to {
+                    Place::Client(_) => self.world.client_proxy().unwrap_or(envelope.to),
                     node => node,
                 };
-                if self.arrives(to, era)
+                if self.receive(to, generation)
                     && let Place::Node(node) = to
                 {
-                    self.replica(
+                    self.run_replica(
                         node,
                         #[cfg_attr(not(any(feature = "parts", debug_assertions)), inline(always))]
                         |replica, ctx| replica.on_message(from, message, ctx),
                     );
                 }
             }
-            EventKind::Deliver { way, packet } => {
-                if self.arrives(way.to, self.world.era) {
-                    self.deliver_packet(way.to, packet);
+            EventKind::Deliver { envelope, packet } => {
+                if self.receive(envelope.to, self.world.generation) {
+                    self.deliver_packet(envelope.to, packet);
                 }
             }
-            EventKind::Within { to, packet } => self.deliver_packet(to, packet),
+            EventKind::DeliverLocally { to, packet } => self.deliver_packet(to, packet),
             EventKind::Lose { cut, .. } => {
-                self.world.in_flight -= 1;
+                self.world.in_flight_count -= 1;
                 self.record(Kind::Lost { cut });
             }
-            EventKind::Timer { node, life, timer } => self.timer(node, life, timer),
-            EventKind::Persisted { node, life, change } => {
+            EventKind::Timer {
+                node,
+                incarnation,
+                timer,
+            } => self.on_timer_event(node, incarnation, timer),
+            EventKind::Persisted {
+                node,
+                incarnation,
+                change,
+            } => {
                 let machine = &mut self.world.nodes[index(node)];
                 // A crash loses the writes that the disk had not finished.
-                if machine.life == life && machine.replica.is_some() {
-                    machine.flush(node, self.world.now, self.world.settings.flush_us);
+                if machine.incarnation == incarnation && machine.replica.is_some() {
+                    machine.track_flush(node, self.world.now, self.world.settings.flush_us);
                     machine.disk.apply(&change);
-                    self.persisted(node, change);
+                    self.notify_persisted(node, change);
                 }
             }
-            EventKind::PersistedMeanwhile { node, change } => self.persisted(node, change),
-            EventKind::Connection { from, to, is_open } => self.connection(from, to, is_open),
-            EventKind::Gossip { to, silent } => self.end_gossip(to, silent),
+            EventKind::PersistedMeanwhile { node, change } => self.notify_persisted(node, change),
+            EventKind::Connection { from, to, is_open } => {
+                self.on_connection_event(from, to, is_open)
+            }
+            EventKind::Gossip { to, silent } => self.deliver_gossip(to, silent),
             EventKind::BackUp => self.back_up(),
-            EventKind::Triggered { index } => self.fire(index),
+            EventKind::Triggered { index } => self.run_triggered(index),
             EventKind::Crash {
                 entry,
                 node,
                 lose_disk,
             } => self.crash_target(entry, node, lose_disk),
-            EventKind::ClientWake { client } => self.client(client, Client::on_wake),
-            EventKind::ClientTimeout { op } => self.time_out(op),
+            EventKind::ClientWake { client } => self.run_client(client, Client::on_wake),
+            EventKind::ClientTimeout { op } => self.on_timeout_event(op),
         }
     }
 
     #[cfg_attr(not(any(feature = "parts", debug_assertions)), inline(always))]
-    fn schedule_after(&mut self, after_us: u64, what: EventKind<R>, cause: Option<Seq>) {
+    fn schedule_after(&mut self, after_us: u64, kind: EventKind<R>, cause: Option<Seq>) {
         let at = self.world.now.after_us(after_us);
-        self.world.queue.push(at, Event { cause, what });
+        self.world.queue.push(at, Event { cause, kind });
     }
 
     #[cfg_attr(not(any(feature = "parts", debug_assertions)), inline(always))]
     fn record(&mut self, kind: Kind) -> Seq {
-        let seq = Seq(self.world.records);
+        let seq = Seq(self.world.record_count);
         debug_assert!(self.cause < Some(seq), "a cause comes before its effect");
-        self.world.records += 1;
+        self.world.record_count += 1;
         self.world.quiescence.on_record(self.world.now, &kind);
         self.sink.record(&Record {
             seq,
@@ -717,19 +719,18 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
         seq
     }
 
-    fn detail(&mut self, kind: DetailKind) {
+    fn record_detail(&mut self, kind: DetailKind) {
         self.sink.detail(&Detail {
-            number: self.world.details,
+            number: self.world.detail_count,
             at: self.world.now,
             cause: self.cause,
             kind,
         });
-        self.world.details += 1;
+        self.world.detail_count += 1;
     }
 }
 
-/// The clients, with the applications that a scenario gives them.
-fn equipped(mut clients: Vec<Client>, scenario: &Scenario) -> Vec<Client> {
+fn with_applications(mut clients: Vec<Client>, scenario: &Scenario) -> Vec<Client> {
     application::equip(&mut clients, scenario);
     clients
 }

@@ -1,7 +1,10 @@
-//! The network: how long a message takes, whether it is lost, and how it is delivered.
+//! The simulated network: decides a message's delay, and whether it is lost, duplicated or reordered. Then queues its delivery.
+//!
+//! Each random draw has an address (the message's kind, link and [`Topic`]), so no message changes the draws of another.
+//! Ordered messages, such as log entries, travel in a *stream*: one for each sender, receiver and partition.
 
-use super::messages::{delay, is_leg, is_ordered, is_sure};
-use super::{Event, EventKind, Packet, Step, Way, World, index};
+use super::messages::{delay, is_ordered, is_quorum_leg, is_reliable};
+use super::{Envelope, Event, EventKind, Packet, Step, World, index};
 use crate::primitives::ids::{NodeId, OpId, PartitionId, Place};
 use crate::primitives::in_place;
 use crate::primitives::jitter::LINK_CHANGES_US;
@@ -13,63 +16,73 @@ use crate::trace::{Carries, Kind, MessageKind, Seq, Sink};
 
 /// Set in the attempt number of a duplicate, so that it has other draws than its original. It is the highest of the 24
 /// bits of that number that are part of a draw's address.
-const DUPLICATE: u32 = 1 << 23;
+const DUPLICATE_BIT: u32 = 1 << 23;
 
-/// One number decides whether a message is reordered, and whether it is duplicated. Its high bits decide the first. This
-/// shift lets its low half decide the second, so that the two are all but independent.
+/// One random number, `Draw::oddity`, decides whether a message is reordered, and whether it is duplicated. Its high bits decide
+/// the first. This shift lets its low half decide the second, so that the two are almost independent.
 const DUPLICATE_SHIFT: u32 = u32::BITS / 2;
 
-/// What becomes of a message that is on the wire.
+/// The outcome of sending a message.
 #[derive(Clone, Copy)]
 struct Flight {
-    /// How long it takes, in microseconds. A lost message disappears halfway.
+    /// The message's delay. A lost message disappears halfway.
     flight_us: u64,
-    /// If it is lost: whether a cut link is the reason.
-    lost: Option<bool>,
+    loss: Option<Loss>,
 }
 
-/// The place in the queue of a message that will arrive. Its packet comes last, which saves copies of it.
+/// Why a message is lost.
+#[derive(Clone, Copy, PartialEq)]
+enum Loss {
+    CutLink,
+    Other,
+}
+
+/// The queue slot that is reserved for a message's delivery. The packet is filled in last, which saves copies of it.
 #[must_use]
-pub(super) struct Arrival<'a, R: Replica> {
+pub(super) struct ReservedDelivery<'a, R: Replica> {
     slot: &'a mut Option<Event<R>>,
     sent: Seq,
-    way: Way,
+    envelope: Envelope,
 }
 
-impl<R: Replica> Arrival<'_, R> {
+impl<R: Replica> ReservedDelivery<'_, R> {
     #[cfg_attr(not(any(feature = "parts", debug_assertions)), inline(always))]
     pub(super) fn set_packet(self, packet: Packet<R::Message>) {
-        let Arrival { slot, sent, way } = self;
-        let (cause, what) = (Some(sent), EventKind::Deliver { way, packet });
-        in_place::fill(slot, Some(Event { cause, what }));
+        let ReservedDelivery {
+            slot,
+            sent,
+            envelope,
+        } = self;
+        let (cause, kind) = (Some(sent), EventKind::Deliver { envelope, packet });
+        in_place::fill(slot, Some(Event { cause, kind }));
     }
 }
 
 impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
-    /// Lets a message wait at its sender.
+    /// Keeps a message at its sender until `departure`.
     #[inline(never)]
-    pub(super) fn leave_at(
+    pub(super) fn schedule_departure(
         &mut self,
-        leaves: SimTime,
+        departure: SimTime,
         from: NodeId,
         to: NodeId,
         message: R::Message,
     ) {
-        let (cause, era) = (self.cause, self.world.era);
-        let life = self.world.nodes[index(from)].life;
-        let what = EventKind::Leave {
+        let (cause, generation) = (self.cause, self.world.generation);
+        let incarnation = self.world.nodes[index(from)].incarnation;
+        let kind = EventKind::Depart {
             from,
             to,
-            life,
-            era,
+            incarnation,
+            generation,
             message,
         };
-        self.world.queue.push(leaves, Event { cause, what });
+        self.world.queue.push(departure, Event { cause, kind });
     }
 
-    /// When a message leaves its sender, unless it does so at once.
+    /// When a message leaves its sender, if it must wait in its stream. `None` if it leaves at once.
     #[cfg_attr(not(any(feature = "parts", debug_assertions)), inline(always))]
-    pub(super) fn wait_in_stream(
+    pub(super) fn departure_time(
         &mut self,
         from: NodeId,
         to: NodeId,
@@ -84,17 +97,17 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
         let (now, stream) = (world.now, (from, to, partition));
         let (structure, settings) = (&world.scenario.structure, &world.settings);
         let wait_us = streams::unsent_us(stream, now, structure, settings, &mut world.rng);
-        let takes_us = settings.network.lag.writes_per_s.map_or(0, |per_s| {
+        let send_us = settings.network.lag.writes_per_s.map_or(0, |per_s| {
             (f64::from(message.carries().entries) * 1e6 / per_s) as u64
         });
-        let leaves = world.streams.leave(stream, now, wait_us, takes_us);
-        if leaves <= now {
+        let departure = world.streams.leave(stream, now, wait_us, send_us);
+        if departure <= now {
             return None;
         }
-        // It counts towards the limit like a message on the wire.
-        world.in_flight += 1;
-        world.quiescence.mark_in_flight(kind, leaves);
-        Some(leaves)
+        // A waiting message counts towards the limit like one on the wire.
+        world.in_flight_count += 1;
+        world.quiescence.mark_in_flight(kind, departure);
+        Some(departure)
     }
 
     /// Sends to another replica. Returns `None` if the message is lost.
@@ -103,30 +116,30 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
         &mut self,
         from: NodeId,
         to: NodeId,
-        era: u32,
+        generation: u32,
         message: &R::Message,
-    ) -> Option<Arrival<'_, R>> {
+    ) -> Option<ReservedDelivery<'_, R>> {
         debug_assert!(
             self.world.nodes[index(from)].replica.is_some(),
             "a replica that is down sends nothing"
         );
         let (kind, topic, carries) = (message.kind(), message.topic(), message.carries());
-        let mut ends = (Place::Node(from), Place::Node(to));
-        if let Some((proxy, op)) = self.world.proxy_of_clients().zip(carries.op) {
+        let mut endpoints = (Place::Node(from), Place::Node(to));
+        if let Some((proxy, op)) = self.world.client_proxy().zip(carries.op) {
             // The proxy is part of the client that it works for.
-            let real = |end| {
-                if end == proxy {
+            let client_for_proxy = |endpoint| {
+                if endpoint == proxy {
                     Place::Client(op.client)
                 } else {
-                    end
+                    endpoint
                 }
             };
-            ends = (real(ends.0), real(ends.1));
+            endpoints = (client_for_proxy(endpoints.0), client_for_proxy(endpoints.1));
         }
         if self.world.settings.network.duplicate_ppm > 0 {
-            self.duplicate(ends, from, era, message);
+            self.maybe_duplicate(endpoints, from, generation, message);
         }
-        self.put_on_the_wire(ends, kind, topic, carries)
+        self.transmit(endpoints, kind, topic, carries)
     }
 
     /// Sends a request or a reply.
@@ -135,91 +148,109 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
         &mut self,
         from: Place,
         to: Place,
-        message: MessageKind,
+        kind: MessageKind,
         topic: Topic,
         carries: Carries,
         packet: Packet<R::Message>,
     ) {
-        if self.world.proxy_of_clients().is_some() && carries.op.is_some() {
-            return self.schedule_after(0, EventKind::Within { to, packet }, self.cause);
+        if self.world.client_proxy().is_some() && carries.op.is_some() {
+            return self.schedule_after(0, EventKind::DeliverLocally { to, packet }, self.cause);
         }
-        if let Some(arrival) = self.put_on_the_wire((from, to), message, topic, carries) {
-            arrival.set_packet(packet);
+        if let Some(delivery) = self.transmit((from, to), kind, topic, carries) {
+            delivery.set_packet(packet);
         }
     }
 
-    /// Sends a copy of a message, if that is its luck.
+    /// Sends a second copy of an unordered message between nodes, if its draw says so.
     #[cold]
-    fn duplicate(&mut self, ends: (Place, Place), from: NodeId, era: u32, message: &R::Message) {
+    fn maybe_duplicate(
+        &mut self,
+        endpoints: (Place, Place),
+        from: NodeId,
+        generation: u32,
+        message: &R::Message,
+    ) {
         let (kind, mut topic) = (message.kind(), message.topic());
-        let oddity = self.luck(kind, ends.0, ends.1, topic).oddity;
-        if between_replicas(ends.0, ends.1)
+        let oddity = self
+            .draw_for_message(kind, endpoints.0, endpoints.1, topic)
+            .oddity;
+        if is_between_nodes(endpoints.0, endpoints.1)
             && !is_ordered(kind)
             && is_hit(
                 oddity << DUPLICATE_SHIFT,
                 self.world.settings.network.duplicate_ppm,
             )
         {
-            topic.attempt |= DUPLICATE;
+            topic.attempt |= DUPLICATE_BIT;
             let (carries, message) = (message.carries(), message.clone());
-            let packet = Packet::Peer { from, era, message };
-            if let Some(arrival) = self.put_on_the_wire(ends, kind, topic, carries) {
-                arrival.set_packet(packet);
+            let packet = Packet::Peer {
+                from,
+                generation,
+                message,
+            };
+            if let Some(delivery) = self.transmit(endpoints, kind, topic, carries) {
+                delivery.set_packet(packet);
             }
         }
     }
 
+    /// Puts a message on the wire, and records that. Returns `None` if the message is lost.
     #[cfg_attr(not(any(feature = "parts", debug_assertions)), inline(always))]
-    fn put_on_the_wire(
+    fn transmit(
         &mut self,
         (from, to): (Place, Place),
-        message: MessageKind,
+        kind: MessageKind,
         topic: Topic,
         carries: Carries,
-    ) -> Option<Arrival<'_, R>> {
-        let Flight { flight_us, lost } = match self.plain_flight_us(from, to, message, topic) {
+    ) -> Option<ReservedDelivery<'_, R>> {
+        let Flight { flight_us, loss } = match self.plain_flight_us(from, to, kind, topic) {
             Some(flight_us) => Flight {
                 flight_us,
-                lost: None,
+                loss: None,
             },
-            None => self.flight(from, to, message, topic, carries.op),
+            None => self.decide_flight(from, to, kind, topic, carries.op),
         };
-        let way = Way::new(from, to, message, topic);
-        self.world.in_flight += 1;
-        let lasts_us = lost.map_or(flight_us, |_| flight_us / 2);
-        let ends = self.world.now.after_us(lasts_us);
+        let envelope = Envelope::new(from, to, kind, topic);
+        self.world.in_flight_count += 1;
+        let duration_us = loss.map_or(flight_us, |_| flight_us / 2);
+        let ends_at = self.world.now.after_us(duration_us);
         let sent = self.record(Kind::Sent {
             from,
             to,
-            message,
+            message: kind,
             carries,
-            arrives: lost.is_none().then_some(ends),
+            arrives: loss.is_none().then_some(ends_at),
             flight_us,
         });
         let (cause, queue) = (Some(sent), &mut self.world.queue);
-        let turn = queue.turn(ends);
-        let slot = queue.slot_for(turn);
-        if let Some(cut) = lost {
-            let what = EventKind::Lose { way, cut };
-            in_place::fill(slot, Some(Event { cause, what }));
+        let ticket = queue.ticket(ends_at);
+        let slot = queue.slot_for(ticket);
+        if let Some(loss) = loss {
+            let cut = loss == Loss::CutLink;
+            let kind = EventKind::Lose { envelope, cut };
+            in_place::fill(slot, Some(Event { cause, kind }));
             return None;
         }
-        Some(Arrival { slot, sent, way })
+        Some(ReservedDelivery {
+            slot,
+            sent,
+            envelope,
+        })
     }
 
-    /// Decides what becomes of a message that is sent now.
-    fn flight(
+    /// Decides the delay of a message that is sent now, and whether it is lost.
+    fn decide_flight(
         &mut self,
         from: Place,
         to: Place,
-        message: MessageKind,
+        kind: MessageKind,
         topic: Topic,
         op: Option<OpId>,
     ) -> Flight {
-        let draw = self.luck(message, from, to, topic);
-        let mut flight_us = self.way_us(from, to, message, draw);
+        let draw = self.draw_for_message(kind, from, to, topic);
+        let mut flight_us = self.base_delay_us(from, to, kind, draw);
         if self.world.settings.options.near_replica
-            && self.world.proxy_of_clients().is_some()
+            && self.world.client_proxy().is_some()
             && let Some(op) = op
             && let (Place::Client(_), Place::Node(replica))
             | (Place::Node(replica), Place::Client(_)) = (from, to)
@@ -230,46 +261,46 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
                 flight_us
             };
             // The client's own link is as slow as for any request.
-            flight_us = self.way_us(from, to, MessageKind::Write, draw) + leg_us;
+            flight_us = self.base_delay_us(from, to, MessageKind::Write, draw) + leg_us;
         }
-        flight_us += self.far_us(from, to, message, op);
+        flight_us += self.extra_delay_us(from, to, kind, op);
         let world = &mut *self.world;
         let network = &world.settings.network;
-        if message == MessageKind::Snapshot {
+        if kind == MessageKind::Snapshot {
             flight_us += world.settings.snapshot_us;
         }
         if is_hit(draw.oddity, network.reorder_ppm)
-            && between_replicas(from, to)
-            && !is_ordered(message)
+            && is_between_nodes(from, to)
+            && !is_ordered(kind)
         {
             flight_us += network.reorder_us;
         }
         let cut = world.faults.is_cut(from, to);
-        let mut lost = cut || is_hit(draw.which, network.loss_ppm);
-        let way = Way::new(from, to, message, topic);
-        if let Some(stream) = way.ordered() {
+        let mut is_lost = cut || is_hit(draw.which, network.loss_ppm);
+        let envelope = Envelope::new(from, to, kind, topic);
+        if let Some(stream) = envelope.stream() {
             let (now, lag) = (world.now, &network.lag);
             flight_us += streams::late_on_the_wire_us(stream, now, lag, &mut world.rng);
         }
-        let mut arrives = world.now.after_us(flight_us);
+        let mut arrives_at = world.now.after_us(flight_us);
         if !world.scenario.deliveries.is_empty()
-            && let Some(decided) = world.decided(from, to, message)
+            && let Some(fixed_at) = world.fixed_arrival(from, to, kind)
         {
-            lost = cut || decided.is_none();
-            arrives = decided.map_or(arrives, |at| at.max(world.now.after_us(1)));
+            is_lost = cut || fixed_at.is_none();
+            arrives_at = fixed_at.map_or(arrives_at, |at| at.max(world.now.after_us(1)));
         }
-        if let Some(stream) = way.ordered()
-            && !lost
+        if let Some(stream) = envelope.stream()
+            && !is_lost
         {
-            arrives = world.streams.arrive(stream, arrives);
+            arrives_at = world.streams.arrive(stream, arrives_at);
         }
         Flight {
-            flight_us: arrives.since_us(world.now),
-            lost: lost.then_some(cut),
+            flight_us: arrives_at.since_us(world.now),
+            loss: is_lost.then_some(if cut { Loss::CutLink } else { Loss::Other }),
         }
     }
 
-    /// The replica that is near to the client of a request. `None` if it can reach none.
+    /// Draws the replica that is near the client of an operation. `None` if the client can reach none.
     fn near_replica(&mut self, op: OpId) -> Option<NodeId> {
         let world = &mut *self.world;
         let draw = world
@@ -285,33 +316,39 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
         reachable().nth(draw.pick(reachable().count().max(1)))
     }
 
-    /// Draws what happens to this message alone: whether it is lost, duplicated or reordered.
+    /// The draw that decides whether a message is lost, duplicated or reordered, and the delay of a quorum leg.
     #[cfg_attr(not(any(feature = "parts", debug_assertions)), inline(always))]
-    fn luck(&mut self, message: MessageKind, from: Place, to: Place, topic: Topic) -> Draw {
-        if is_sure(&self.world.settings.network) && !is_leg(message) {
+    fn draw_for_message(
+        &mut self,
+        kind: MessageKind,
+        from: Place,
+        to: Place,
+        topic: Topic,
+    ) -> Draw {
+        if is_reliable(&self.world.settings.network) && !is_quorum_leg(kind) {
             // Nothing depends on this draw, and draws don't depend on each other.
             return Draw::default();
         }
-        let address = DrawAddress::message(message, from, to, topic);
-        if is_leg(message) {
+        let address = DrawAddress::message(kind, from, to, topic);
+        if is_quorum_leg(kind) {
             self.world.rng.draw_once(address)
         } else {
             self.world.rng.draw(address)
         }
     }
 
-    /// How long a message takes between two places that are next to each other, in microseconds.
+    /// A message's delay without distance and slow links.
     #[cfg_attr(not(any(feature = "parts", debug_assertions)), inline(always))]
-    pub(super) fn way_us(
+    pub(super) fn base_delay_us(
         &mut self,
         from: Place,
         to: Place,
-        message: MessageKind,
+        kind: MessageKind,
         draw: Draw,
     ) -> u64 {
         let network = &self.world.settings.network;
-        let delay = delay(network, message);
-        if is_leg(message) {
+        let delay = delay(network, kind);
+        if is_quorum_leg(kind) {
             // As in the usual models of leaderless quorums, each message draws its own delay.
             return delay.at_by(draw.size, &mut self.world.rng.sigmas);
         }
@@ -320,42 +357,42 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
         rng.delay_us(delay, link, now, LINK_CHANGES_US).max(1)
     }
 
-    /// What distance and slow links add to a message's delay, in microseconds.
+    /// What distance and slow links add to a message's delay.
     #[cfg_attr(not(any(feature = "parts", debug_assertions)), inline(always))]
-    pub(super) fn far_us(
+    pub(super) fn extra_delay_us(
         &mut self,
         from: Place,
         to: Place,
-        message: MessageKind,
+        kind: MessageKind,
         op: Option<OpId>,
     ) -> u64 {
         let world = &mut *self.world;
         let (structure, network) = (&world.scenario.structure, &world.settings.network);
-        let mut far_us = world.faults.slow_us(from, to);
+        let mut extra_us = world.faults.slow_us(from, to);
         if structure.regions > 1 {
             let (from, to) = (structure.region_of(from), structure.region_of(to));
-            far_us += network.distance_us(from, to, structure.regions);
+            extra_us += network.distance_us(from, to, structure.regions);
         }
         if network.wan_us > 0
             && let Some(op) = op
-            && let Some(copy) = copy_of_leg(from, to, message)
+            && let Some(replica) = replica_of_leg(from, to, kind)
         {
             let near = world
                 .rng
                 .draw(DrawAddress::choice(ClientChoice::Near, op, PartitionId(0)));
-            if near.pick(usize::from(structure.nodes)) != index(copy) {
-                far_us += network.wan_us;
+            if near.pick(usize::from(structure.nodes)) != index(replica) {
+                extra_us += network.wan_us;
             }
         }
-        far_us
+        extra_us
     }
 
     /// Takes a message off the wire. Returns whether its receiver gets it.
     #[cfg_attr(not(any(feature = "parts", debug_assertions)), inline(always))]
-    pub(super) fn arrives(&mut self, to: Place, era: u32) -> bool {
-        self.world.in_flight -= 1;
+    pub(super) fn receive(&mut self, to: Place, generation: u32) -> bool {
+        self.world.in_flight_count -= 1;
         let is_down = |node| self.world.nodes[index(node)].replica.is_none();
-        if era != self.world.era || matches!(to, Place::Node(node) if is_down(node)) {
+        if generation != self.world.generation || matches!(to, Place::Node(node) if is_down(node)) {
             self.record(Kind::Undelivered);
             return false;
         }
@@ -363,57 +400,62 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
         true
     }
 
-    /// Lets a node handle a request, or a client a reply.
+    /// Passes a request to its node, or a reply to its client.
     pub(super) fn deliver_packet(&mut self, to: Place, packet: Packet<R::Message>) {
         match packet {
             Packet::Reply {
                 from,
                 reply,
                 returned,
-            } if let Place::Client(client) = to => self.client(client, |client, ctx| {
+            } if let Place::Client(client) = to => self.run_client(client, |client, ctx| {
                 client.on_reply_with(from, reply, &returned, ctx)
             }),
-            Packet::Request(request, past) if let Place::Node(node) = to => self
-                .replica(node, |replica, ctx| {
-                    replica.on_request_after(request, &past, ctx)
+            Packet::Request(request, dependencies) if let Place::Node(node) = to => self
+                .run_replica(node, |replica, ctx| {
+                    replica.on_request_after(request, &dependencies, ctx)
                 }),
             _ => {}
         }
     }
 }
 
-impl Way {
-    fn new(from: Place, to: Place, message: MessageKind, topic: Topic) -> Self {
-        Way {
+impl Envelope {
+    fn new(from: Place, to: Place, kind: MessageKind, topic: Topic) -> Self {
+        Envelope {
             from,
             to,
-            message,
-            stream: is_ordered(message).then_some(topic.partition),
+            kind,
+            stream_partition: is_ordered(kind).then_some(topic.partition),
         }
     }
 }
 
 impl<R: Replica> World<R> {
-    /// If clients coordinate: the proxy that does this work for them.
-    pub(super) fn proxy_of_clients(&self) -> Option<Place> {
-        let is_theirs = R::MAY_HAVE_PROXY && self.settings.options.clients_coordinate;
-        is_theirs.then_some(Place::Node(NodeId(self.scenario.structure.nodes)))
+    /// If clients are their own coordinators: the proxy node that simulates this work for them.
+    pub(super) fn client_proxy(&self) -> Option<Place> {
+        let has_proxy = R::MAY_HAVE_PROXY && self.settings.options.clients_coordinate;
+        has_proxy.then_some(Place::Node(NodeId(self.scenario.structure.nodes)))
     }
 
-    /// How many nodes something can happen to.
-    pub(super) fn real_nodes(&self) -> usize {
-        self.nodes.len() - usize::from(self.proxy_of_clients().is_some())
+    /// The number of nodes without the clients' proxy, which faults can't hit.
+    pub(super) fn real_node_count(&self) -> usize {
+        self.nodes.len() - usize::from(self.client_proxy().is_some())
     }
 
-    /// When a message that is sent now arrives, if the scenario decides that. `Some(None)` if it is lost.
-    fn decided(&mut self, from: Place, to: Place, message: MessageKind) -> Option<Option<SimTime>> {
+    /// When a message that is sent now arrives, if the scenario fixes that. `Some(None)` if the scenario lets it be lost.
+    fn fixed_arrival(
+        &mut self,
+        from: Place,
+        to: Place,
+        kind: MessageKind,
+    ) -> Option<Option<SimTime>> {
         let deliveries = &self.scenario.deliveries;
-        let number = self.counted.or_insert((from, to, message), 0);
+        let number = self.sent_counts.or_insert((from, to, kind), 0);
         *number += 1;
-        let is_it = |one: &&Delivery| {
-            (one.from, one.to, one.message, one.number) == (from, to, message, *number)
+        let is_match = |entry: &&Delivery| {
+            (entry.from, entry.to, entry.message, entry.number) == (from, to, kind, *number)
         };
-        deliveries.iter().find(is_it).map(|one| one.arrives)
+        deliveries.iter().find(is_match).map(|entry| entry.arrives)
     }
 }
 
@@ -423,16 +465,16 @@ fn is_hit(draw: u32, ppm: u32) -> bool {
     (u64::from(draw) * 1_000_000) >> 32 < u64::from(ppm)
 }
 
-fn between_replicas(from: Place, to: Place) -> bool {
+fn is_between_nodes(from: Place, to: Place) -> bool {
     matches!((from, to), (Place::Node(_), Place::Node(_)))
 }
 
 /// The replica that holds the copy, if the message is one of the four legs of a quorum request.
-fn copy_of_leg(from: Place, to: Place, message: MessageKind) -> Option<NodeId> {
+fn replica_of_leg(from: Place, to: Place, kind: MessageKind) -> Option<NodeId> {
     use MessageKind as M;
-    match (message, from, to) {
-        (M::Store | M::Fetch, _, Place::Node(copy)) => Some(copy),
-        (M::Stored | M::Fetched, Place::Node(copy), _) => Some(copy),
+    match (kind, from, to) {
+        (M::Store | M::Fetch, _, Place::Node(replica)) => Some(replica),
+        (M::Stored | M::Fetched, Place::Node(replica), _) => Some(replica),
         _ => None,
     }
 }

@@ -1,8 +1,11 @@
-//! A shortcut for surveys. On a plain network, nothing happens to a message except its own delay.
+//! A fast path for surveys, which run one scenario under many seeds.
+//!
+//! On a *plain* network, no message is lost, duplicated or reordered, and there are no distances. A message then only needs its
+//! delay, and a [`Lookahead`] draws many delays at once. The results are the same as without the fast path.
 
 use std::sync::Arc;
 
-use super::messages::{delay, is_leg, is_ordered, is_sure};
+use super::messages::{delay, is_ordered, is_quorum_leg, is_reliable};
 use super::{Step, World};
 use crate::primitives::ids::Place;
 use crate::primitives::lookahead::Lookahead;
@@ -11,18 +14,19 @@ use crate::protocol::Replica;
 use crate::scenario::Scenario;
 use crate::trace::{MessageKind, Sink};
 
-/// The page has no room for it.
-const IS_USED: bool = !cfg!(feature = "parts");
+/// The web page's build (feature `parts`) leaves the fast path out, to stay small.
+const IS_ENABLED: bool = !cfg!(feature = "parts");
 
-/// Delays are drawn for the next seeds until a run has this many records. More messages would push each other out.
-const OPENING_RECORDS: u32 = 256;
+/// Until a run has this many records, delays are drawn ahead for the next seeds. More messages would evict each other.
+/// After that, they are drawn ahead for the next messages of this run.
+const ACROSS_SEEDS_RECORDS_MAX: u32 = 256;
 
 impl<R: Replica> World<R> {
-    /// A world that is [renewed](World::renew) for one seed after another.
+    /// A world to be [reset](World::renew) for one seed after another. It has the fast path if the network is plain.
     pub(crate) fn for_many_seeds(scenario: Arc<Scenario>) -> Self {
         let network = &scenario.settings.network;
-        let is_plain = IS_USED
-            && is_sure(network)
+        let is_plain = IS_ENABLED
+            && is_reliable(network)
             && network.wan_us == 0
             && !scenario.settings.options.near_replica
             && scenario.structure.regions <= 1
@@ -34,31 +38,34 @@ impl<R: Replica> World<R> {
 }
 
 impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
-    /// How long a message takes that is sent now, in microseconds, if the shortcut can tell.
+    /// The delay of a message that is sent now, or `None` if the fast path does not apply.
     #[inline(always)]
     pub(super) fn plain_flight_us(
         &mut self,
         from: Place,
         to: Place,
-        message: MessageKind,
+        kind: MessageKind,
         topic: Topic,
     ) -> Option<u64> {
         let world = &mut *self.world;
-        let lookahead = world.scratch.lookahead.as_mut().filter(|_| IS_USED)?;
+        if !IS_ENABLED {
+            return None;
+        }
+        let lookahead = world.scratch.lookahead.as_mut()?;
         // Only the script cuts links, slows them and changes settings.
-        if world.scripted > 0 || is_ordered(message) {
+        if world.next_script_index > 0 || is_ordered(kind) {
             return None;
         }
         debug_assert!(
-            is_sure(&world.settings.network) && !world.faults.is_cut(from, to),
+            is_reliable(&world.settings.network) && !world.faults.is_cut(from, to),
             "the shortcut is only for messages that arrive"
         );
-        if !is_leg(message) {
-            return Some(self.way_us(from, to, message, Draw::default()));
+        if !is_quorum_leg(kind) {
+            return Some(self.base_delay_us(from, to, kind, Draw::default()));
         }
-        let address = DrawAddress::message(message, from, to, topic);
-        let delay = || delay(&world.settings.network, message);
-        Some(if world.records < OPENING_RECORDS {
+        let address = DrawAddress::message(kind, from, to, topic);
+        let delay = || delay(&world.settings.network, kind);
+        Some(if world.record_count < ACROSS_SEEDS_RECORDS_MAX {
             lookahead.across_seeds_us(&mut world.rng, address, delay)
         } else {
             lookahead.along_stream_us(&mut world.rng, address, delay())

@@ -1,6 +1,6 @@
 //! Backups: the job that makes them, and the restore from one.
 
-use super::{Event, EventKind, Step, index};
+use super::{EventKind, Step, index};
 use crate::primitives::ids::NodeId;
 use crate::primitives::time::SimTime;
 use crate::protocol::{Disk, Replica};
@@ -9,19 +9,12 @@ use crate::trace::{Kind, Sink};
 
 impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
     /// Schedules the next run of the backup job, if backups are on.
-    pub(super) fn plan_backup(&mut self) {
+    pub(super) fn schedule_backup(&mut self) {
         if let Some(backups) = self.world.settings.backups
             && !self.world.backup_queued
         {
             self.world.backup_queued = true;
-            let at = self.world.now.after_us(backups.every_us);
-            self.world.queue.push(
-                at,
-                Event {
-                    cause: None,
-                    what: EventKind::BackUp,
-                },
-            );
+            self.schedule_after(backups.every_us, EventKind::BackUp, None);
         }
     }
 
@@ -30,57 +23,48 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
         if let Some(settings) = self.world.settings.backups {
             let world = &mut *self.world;
             let disks = world.nodes.iter().map(|node| node.disk.clone());
-            let (number, worked) = world.backups.take(world.now, disks, settings);
+            let (number, worked) = world.backups.back_up(world.now, disks, settings);
             self.cause = None;
             self.record(Kind::BackedUp { number, worked });
-            self.plan_backup();
+            self.schedule_backup();
         }
     }
 
-    /// Replaces one disk, or all of them, by the backup, and restarts the replicas on it.
+    /// Replaces the target's disk by its backup, or all disks if there is no target, and restarts those replicas.
     pub(super) fn restore(&mut self, target: Option<Target>, as_of: Option<SimTime>) {
-        let node = match target {
-            None => None,
-            Some(Target::Node(node)) => Some(node),
-            Some(Target::Leader) => self.world.leader().or(self.world.stopped_leader),
-        };
-        if node.is_none() && target.is_some() {
-            return;
-        }
-        let nodes: Vec<NodeId> = match node {
-            Some(node) => vec![node],
+        let nodes: Vec<NodeId> = match target {
+            Some(Target::Node(node)) => vec![node],
+            Some(Target::Leader) => match self.world.leader().or(self.world.stopped_leader) {
+                Some(leader) => vec![leader],
+                None => return,
+            },
             None => {
-                // The whole system stops, and messages between its replicas become void.
-                self.world.era += 1;
-                (0..self.world.real_nodes())
-                    .map(|i| NodeId(i as u8))
+                // The whole system stops, and messages between its replicas are no longer delivered.
+                self.world.generation += 1;
+                (0..self.world.real_node_count() as u8)
+                    .map(NodeId)
                     .collect()
             }
         };
-        let point_in_time = self
-            .world
-            .settings
-            .backups
-            .is_some_and(|backups| backups.point_in_time);
-        let found = |node: &NodeId| (*node, self.world.backups.find(*node, as_of, point_in_time));
-        let found: Vec<_> = nodes.iter().map(found).collect();
-        for (node, found) in &found {
-            match found {
-                None => drop(self.record(Kind::NothingToRestore { node: *node })),
-                Some((disk, as_of)) => {
-                    let (node, as_of) = (*node, *as_of);
-                    self.world.nodes[index(node)].flushed = None;
-                    self.crash(node, false);
-                    self.record(Kind::Restored { node, as_of });
-                    for kind in disk.contents(node) {
-                        self.record(kind);
-                    }
-                    self.world.nodes[index(node)].disk = disk.clone();
-                }
+        let settings = self.world.settings.backups;
+        let point_in_time = settings.is_some_and(|backups| backups.point_in_time);
+        let find = |node: &NodeId| (*node, self.world.backups.find(*node, as_of, point_in_time));
+        let backups: Vec<_> = nodes.iter().map(find).collect();
+        for &(node, ref backup) in &backups {
+            let Some((ref disk, as_of)) = *backup else {
+                self.record(Kind::NothingToRestore { node });
+                continue;
+            };
+            self.world.nodes[index(node)].flushed = None;
+            self.crash(node, false);
+            self.record(Kind::Restored { node, as_of });
+            for kind in disk.contents(node) {
+                self.record(kind);
             }
+            self.world.nodes[index(node)].disk = disk.clone();
         }
-        for (node, found) in found {
-            if found.is_some() {
+        for (node, backup) in backups {
+            if backup.is_some() {
                 self.restart(node);
                 self.cause = None;
             }

@@ -1,10 +1,10 @@
-//! The timeouts of clients.
+//! The timeouts of clients' operations.
 //!
-//! Nearly every operation ends before its timeout, which then does nothing. So a client keeps only one in the queue. When
-//! that comes, the timeout of its latest operation takes the place that it would have had all along.
+//! Nearly every operation ends before its timeout, which then does nothing. So a client keeps only one timeout in the event queue.
+//! When that comes, the timeout of its latest operation is queued, at the position that its [`Ticket`] has reserved.
 
 use super::{Event, EventKind, Step};
-use crate::engine::queue::Turn;
+use crate::engine::queue::Ticket;
 use crate::primitives::ids::OpId;
 use crate::primitives::time::SimTime;
 use crate::protocol::Replica;
@@ -15,12 +15,19 @@ use crate::trace::{Seq, Sink};
 pub(super) struct Timeouts {
     /// The operation whose timeout is in the queue.
     queued: Option<OpId>,
-    /// The timeout that waits behind it.
-    next: Option<(Turn, OpId, Option<Seq>)>,
+    /// The timeout to be queued after that one.
+    next: Option<Timeout>,
     /// When the later of the two comes.
-    last: SimTime,
+    last_at: SimTime,
     /// When the timeout of the latest operation comes.
     pub due: SimTime,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq)]
+struct Timeout {
+    ticket: Ticket,
+    op: OpId,
+    cause: Option<Seq>,
 }
 
 impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
@@ -28,32 +35,35 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
         let (world, client) = (&mut *self.world, usize::from(op.client.0));
         let (at, timeouts) = (world.now.after_us(after_us), &mut world.timeouts[client]);
         timeouts.due = at;
-        let turn = world.queue.turn(at);
-        // Settings can make timeouts shorter, and an application looks at the clock after each of them.
-        if at >= timeouts.last && !world.clients[client].has_application() {
-            timeouts.last = at;
+        let (ticket, cause) = (world.queue.ticket(at), self.cause);
+        let timeout = Timeout { ticket, op, cause };
+        // New settings can make a timeout come before earlier ones, and an application looks at the clock after each timeout.
+        let may_wait = at >= timeouts.last_at && !world.clients[client].has_application();
+        if may_wait {
+            timeouts.last_at = at;
             if timeouts.queued.is_some() {
-                timeouts.next = Some((turn, op, self.cause));
+                timeouts.next = Some(timeout);
                 return;
             }
             timeouts.queued = Some(op);
         }
-        self.queue_timeout((turn, op, self.cause));
+        self.queue_timeout(timeout);
     }
 
-    pub(super) fn time_out(&mut self, op: OpId) {
+    pub(super) fn on_timeout_event(&mut self, op: OpId) {
         let timeouts = &mut self.world.timeouts[usize::from(op.client.0)];
         if timeouts.queued == Some(op) {
-            timeouts.queued = timeouts.next.map(|(_, op, _)| op);
+            timeouts.queued = timeouts.next.map(|next| next.op);
             if let Some(next) = timeouts.next.take() {
+                // A later operation has begun, so this one has ended.
                 return self.queue_timeout(next);
             }
         }
-        self.client(op.client, |client, ctx| client.on_timeout(op, ctx));
+        self.run_client(op.client, |client, ctx| client.on_timeout(op, ctx));
     }
 
-    fn queue_timeout(&mut self, (turn, op, cause): (Turn, OpId, Option<Seq>)) {
-        let what = EventKind::ClientTimeout { op };
-        self.world.queue.push_in(turn, Event { cause, what });
+    fn queue_timeout(&mut self, Timeout { ticket, op, cause }: Timeout) {
+        let kind = EventKind::ClientTimeout { op };
+        self.world.queue.push_with(ticket, Event { cause, kind });
     }
 }

@@ -1,4 +1,4 @@
-//! Runs the script entries that wait for an operation.
+//! Runs the script entries that have a trigger: they wait until a client's operation begins or ends.
 
 use std::sync::Arc;
 
@@ -10,21 +10,23 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
     /// Schedules the entries that wait for this record, in the order of the script.
     #[cold]
     pub(super) fn schedule_triggered(&mut self, kind: &Kind) {
-        let event = match *kind {
+        let (op, has_begun) = match *kind {
             Kind::Invoked { op, .. } => (op, true),
             Kind::Ended { op, .. } => (op, false),
             _ => return,
         };
-        for (index, trigger) in self.world.deferred.clone() {
-            if (trigger.op, trigger.begun) == event {
+        for (index, trigger) in self.world.awaiting_trigger.clone() {
+            if trigger.op == op && trigger.begun == has_begun {
                 self.schedule_after(trigger.wait_us, EventKind::Triggered { index }, None);
             }
         }
     }
 
     #[cold]
-    pub(super) fn fire(&mut self, index: usize) {
-        self.world.deferred.retain(|(other, _)| *other != index);
+    pub(super) fn run_triggered(&mut self, index: usize) {
+        self.world
+            .awaiting_trigger
+            .retain(|(other, _)| *other != index);
         let scenario = Arc::clone(&self.world.scenario);
         let entry = &scenario.script[index];
         self.intervene(entry.entry, &entry.does);

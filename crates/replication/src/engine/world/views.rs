@@ -1,6 +1,6 @@
 //! The state of a world as plain data, for display.
 
-use super::{Armed, Event, EventKind, Node, World, index};
+use super::{Event, EventKind, Machine, TimerState, World, index};
 use crate::engine::client::Client;
 use crate::primitives::ids::{ClientId, NodeId, Place};
 use crate::primitives::ordered::{Ordered, sort_by_key};
@@ -11,7 +11,7 @@ use crate::trace::Seq;
 use crate::view::{BackupView, ClientView, LinkView, NodeView, TimerKind, TimerView, UnsentView};
 
 impl<R: Replica> World<R> {
-    /// The settings in force.
+    /// The current settings.
     pub(crate) fn settings(&self) -> &Settings {
         &self.settings
     }
@@ -29,7 +29,7 @@ impl<R: Replica> World<R> {
     /// The state of the replicas. The proxy or manager comes last, if there is one.
     pub fn nodes(&self) -> Vec<NodeView> {
         let structure = &self.scenario.structure;
-        let view = |(i, node): (usize, &Node<R>)| {
+        let view = |(i, node): (usize, &Machine<R>)| {
             let id = NodeId(i as u8);
             let view = match &node.replica {
                 Some(replica) => view_of(replica, &self.settings),
@@ -65,11 +65,11 @@ impl<R: Replica> World<R> {
     pub(crate) fn timers(&self, now: SimTime) -> Vec<TimerView> {
         let mut timers = Vec::new();
         for (id, node) in (0..).map(NodeId).zip(&self.nodes) {
-            let local = |at: SimTime| LocalTime(at.0 as i64 + node.skew_us);
-            let view = |(timer, armed): (R::Timer, &Armed)| {
+            let to_local = |at: SimTime| LocalTime(at.0 as i64 + node.skew_us);
+            let view = |(timer, state): (R::Timer, &TimerState)| {
                 let seen = TimerSeen {
-                    due: local(armed.at?),
-                    now: local(now),
+                    due: to_local(state.fires_at?),
+                    now: to_local(now),
                     structure: &self.scenario.structure,
                     settings: &self.settings,
                 };
@@ -89,16 +89,16 @@ impl<R: Replica> World<R> {
         timers
     }
 
-    /// The sendings of all messages on the wire, oldest first.
+    /// The `Sent` records of all messages on the wire, oldest first.
     pub(crate) fn in_flight(&self) -> Vec<Seq> {
-        let on_the_wire = |event: &Event<R>| match event.what {
+        let sent_record = |event: &Event<R>| match event.kind {
             EventKind::Deliver { .. } | EventKind::Lose { .. } => event.cause,
             _ => None,
         };
         // A message that waits at a paused replica has not been received.
-        let waiting = self.nodes.iter().flat_map(|node| &node.waiting);
-        let events = self.queue.events().chain(waiting);
-        let mut sent: Vec<Seq> = events.filter_map(on_the_wire).collect();
+        let deferred = self.nodes.iter().flat_map(|node| &node.deferred);
+        let events = self.queue.events().chain(deferred);
+        let mut sent: Vec<Seq> = events.filter_map(sent_record).collect();
         sort_by_key(&mut sent, |seq| (0, seq.0.into()));
         sent
     }
@@ -106,16 +106,16 @@ impl<R: Replica> World<R> {
     /// How many writes wait at their sender, by link.
     pub(crate) fn unsent(&self) -> Vec<UnsentView> {
         let mut by_link: Ordered<(NodeId, NodeId), u32> = Ordered::default();
-        let waiting = self.nodes.iter().flat_map(|node| &node.waiting);
-        for event in self.queue.events().chain(waiting) {
-            if let EventKind::Leave {
+        let deferred = self.nodes.iter().flat_map(|node| &node.deferred);
+        for event in self.queue.events().chain(deferred) {
+            if let EventKind::Depart {
                 from,
                 to,
-                life,
+                incarnation,
                 message,
                 ..
-            } = &event.what
-                && self.nodes[index(*from)].life == *life
+            } = &event.kind
+                && self.nodes[index(*from)].incarnation == *incarnation
             {
                 *by_link.or_insert((*from, *to), 0) += message.writes();
             }

@@ -1,4 +1,4 @@
-//! The requests of a run that failed or stalled, grouped by the rule that stopped them.
+//! Finds the requests of a run that failed or stalled, each with the [`Obstacle`] that stopped it.
 
 use std::mem::discriminant;
 
@@ -8,30 +8,29 @@ use crate::primitives::time::SimTime;
 use crate::scenario::Scenario;
 use crate::trace::{Action, Kept, Kind, MessageKind, Outcome, Record, Seq};
 
-/// No request that is faster than this has stalled.
+/// A request has stalled if it takes at least this long, and at least [`STALL_ROUND_TRIPS`] slow round trips.
 const STALL_MIN_US: u64 = 1_000_000;
-/// Nor has one that takes fewer slow round trips than this.
 const STALL_ROUND_TRIPS: u64 = 3;
 
 /// How a request went wrong.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Symptom {
-    /// It certainly had no effect.
+    /// The request certainly had no effect.
     Refused,
-    /// Its client gave up.
+    /// The client gave up.
     TimedOut,
-    /// It succeeded, but far later than the network and the disks explain.
+    /// The request succeeded, but far later than the network and the disks explain.
     Stalled,
-    /// It has stalled, and the records end before it does.
+    /// The request has stalled, and the records end before it does.
     Pending,
 }
 
 /// A request that failed or stalled.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Failure {
-    /// Its operation.
+    /// The operation.
     pub op: OpId,
-    /// What it does.
+    /// The read or write.
     pub action: Action,
     /// How it went wrong.
     pub symptom: Symptom,
@@ -39,7 +38,7 @@ pub struct Failure {
     pub began: SimTime,
     /// When it ended. If it is pending, the present.
     pub ended: SimTime,
-    /// The last record of that time.
+    /// The record of its end. If it is pending, the last record.
     pub last: Seq,
     /// Why it was refused, or else the first thing that held it up.
     pub obstacle: Obstacle,
@@ -68,8 +67,10 @@ pub fn failures(scenario: &Scenario, records: &[Record], now: SimTime) -> Vec<Fa
     // A client has one operation at a time.
     let mut open: Vec<Option<Request>> = vec![None; scenario.clients.len()];
     for record in records {
-        if cluster.follow(record) {
-            open.iter_mut().flatten().for_each(|it| cluster.check(it));
+        if cluster.apply_record(record) {
+            open.iter_mut()
+                .flatten()
+                .for_each(|request| cluster.note_obstacle(request));
         }
         match record.kind {
             Kind::Invoked { op, action } => {
@@ -82,19 +83,20 @@ pub fn failures(scenario: &Scenario, records: &[Record], now: SimTime) -> Vec<Fa
                 carries,
                 ..
             } => {
-                let own = carries.op.and_then(|op| {
+                let open_request = carries.op.and_then(|op| {
                     let request = open[usize::from(op.client.0)].as_mut();
                     request.filter(|request| request.op == op)
                 });
-                match (own, from, to) {
+                match (open_request, from, to) {
                     (Some(request), Place::Client(_), Place::Node(node)) => {
                         request.asked = Some(node);
-                        cluster.check(request);
+                        cluster.note_obstacle(request);
                     }
+                    // A reply that does not report success is a refusal.
                     (Some(request), Place::Node(node), Place::Client(_))
                         if !matches!(message, MessageKind::Done | MessageKind::Answer) =>
                     {
-                        cluster.refuse(request, node, message);
+                        cluster.note_refusal(request, node, message);
                     }
                     _ => {}
                 }
@@ -106,7 +108,7 @@ pub fn failures(scenario: &Scenario, records: &[Record], now: SimTime) -> Vec<Fa
                 ..
             } => {
                 let requests = open.iter_mut().flatten();
-                requests.for_each(|request| request.lose_conflict(came, there));
+                requests.for_each(|request| request.note_conflict(came, there));
             }
             Kind::Ended { op, outcome } => {
                 let symptom = match outcome {
@@ -115,18 +117,18 @@ pub fn failures(scenario: &Scenario, records: &[Record], now: SimTime) -> Vec<Fa
                     Outcome::Unknown => Symptom::TimedOut,
                 };
                 let request = open[usize::from(op.client.0)].take();
-                failures.extend(
-                    request.and_then(|it| failure(&cluster, it, symptom, record.at, record.seq)),
-                );
+                failures.extend(request.and_then(|request| {
+                    to_failure(&cluster, request, symptom, record.at, record.seq)
+                }));
             }
             _ => {}
         }
     }
-    if let Some(last) = records.last() {
+    if let Some(last_record) = records.last() {
         let pending = open.into_iter().flatten();
-        failures.extend(
-            pending.filter_map(|it| failure(&cluster, it, Symptom::Pending, now, last.seq)),
-        );
+        failures.extend(pending.filter_map(|request| {
+            to_failure(&cluster, request, Symptom::Pending, now, last_record.seq)
+        }));
     }
     failures
 }
@@ -148,13 +150,13 @@ pub fn first_of_each_kind(failures: &[Failure]) -> Vec<(Failure, u32)> {
     kinds
 }
 
-/// `None` if the request got no error, and has not stalled.
-fn failure(
+/// The failure of a request. `None` if it got no error, and has not stalled.
+fn to_failure(
     cluster: &Cluster<'_>,
     request: Request,
     symptom: Symptom,
     ended: SimTime,
-    last: Seq,
+    last_record: Seq,
 ) -> Option<Failure> {
     let failure = Failure {
         op: request.op,
@@ -162,7 +164,7 @@ fn failure(
         symptom,
         began: request.began,
         ended,
-        last,
+        last: last_record,
         obstacle: request.obstacle.unwrap_or_default(),
     };
     let has_stalled = || {

@@ -1,12 +1,12 @@
 //! Finds the times when the system accepts no writes, even if nobody wants to write.
 //!
-//! A write is **accepted** at a moment if a client that knows where to write would hear "done" for it,
+//! A write is **accepted** at a moment if a client that knows where to write would get it acknowledged,
 //! provided that nothing else changes. A write that would be refused, or that would have to wait for a
 //! repair, is not accepted. An **outage** is a time in which all clients of some region can't write some key:
 //!
 //! - *one leader*: they don't reach the leader of the key's partition, or there is none. Or the leader is
-//!   paused, has no valid lease, applies its backlog first, or reaches too few followers for its acknowledgement rule. Semi-sync needs no
-//!   followers if its timeout is shorter than that of clients, or once it has fallen back;
+//!   paused, has no valid lease, applies its backlog first, or reaches too few followers for its acknowledgement rule.
+//!   Semi-sync needs no followers if its timeout is shorter than that of clients, or once it has fallen back;
 //! - *many leaders*: they reach no region's leader. If all leaders agree on one order of writes, the nearest
 //!   leader that they reach must also reach a majority;
 //! - *no leader*: no coordinator that they ask reaches the copies that a write waits for or, with a sloppy
@@ -33,7 +33,7 @@ use crate::scenario::{
 };
 use crate::trace::{Kind, Record};
 
-/// What is assumed of records whose scenario is not known.
+/// The options that are assumed if the scenario is not known.
 static DEFAULT_OPTIONS: Options = Options::DEFAULT;
 
 /// A time in which, from some region, writes to some key would not have been accepted.
@@ -53,41 +53,42 @@ impl Outage {
     }
 }
 
-/// Finds the outages of a run from its records. It can take them piece by piece.
+/// Finds the outages of a run. Tracks the state of replicas and links through its records, which may come piece by piece.
 #[derive(Clone, Debug, Default)]
 pub struct Outages {
     all: Vec<Outage>,
-    leaders: Vec<Lead>,
+    leaders: Vec<Leadership>,
     /// How many partitions have ever had a leader.
     partitions: u8,
-    /// As bits: the replicas that are down, those that are paused, and those that have stopped at an entry
-    /// that they can't apply.
+    /// The replicas that are down, as bits.
     down: u16,
+    /// The replicas that are paused, as bits.
     paused: u16,
+    /// The replicas that have stopped at an entry that they can't apply, as bits.
     stopped: u16,
     /// The replicas that a manager has removed from its chain, as bits.
-    unchained: u16,
-    /// The replicas that have stopped applying until they are repaired, as bits.
+    removed_from_chain: u16,
+    /// The replicas that the setting `not_applying` has stopped, as bits.
     stalled: u16,
     /// The members that have restarted, and that their group has not admitted again, as bits.
     offline: u16,
     links: Faults,
-    /// The members whose cut links have a detour: each with the member that it hears again.
+    /// Pairs of members whose link is cut, but whose messages another member relays.
     detours: Vec<(NodeId, NodeId)>,
     /// The entry of the script that last changed the settings.
-    changed: Option<u16>,
+    last_settings_entry: Option<u16>,
 }
 
-/// A replica that leads a partition.
+/// A replica's leadership of a partition.
 #[derive(Clone, Copy, Debug)]
-struct Lead {
+struct Leadership {
     node: NodeId,
     partition: PartitionId,
     epoch: u32,
     /// Whether its lease allows it to acknowledge writes.
-    serves: bool,
-    /// In-sync set: whether "done" does not wait for it.
-    is_alone: bool,
+    is_serving: bool,
+    /// Whether the leader acknowledges writes without waiting for its in-sync set.
+    acks_alone: bool,
     /// Semi-sync: whether the leader acknowledges writes alone.
     fallen_back: bool,
     /// The standbys that it considers down, or the replicas outside its in-sync set, as bits.
@@ -95,12 +96,12 @@ struct Lead {
 }
 
 impl Outages {
-    /// Takes the next records. Without a scenario, the acknowledgement rule, the quorums and the clients are
+    /// Processes the next records. Without a scenario, the acknowledgement rule, the quorums and the clients are
     /// unknown. Then there is an outage only if a partition has no leader.
     pub fn take(&mut self, records: &[Record], scenario: Option<&Scenario>) {
         for record in records {
-            if self.follow(record, scenario) {
-                self.mark(record.at, self.accepts(scenario));
+            if self.apply_record(record, scenario) {
+                self.update_outages(record.at, self.accepts_writes(scenario));
             }
         }
     }
@@ -128,28 +129,30 @@ impl Outages {
         before.map(|outage| outage.us_until(now)).sum()
     }
 
-    fn mark(&mut self, at: SimTime, accepts: bool) {
-        match (accepts, self.all.last_mut()) {
-            (true, Some(last)) if last.until.is_none() => {
-                last.until = Some(at);
-                // If it ends at the moment when it began, it was not an outage.
-                if last.since == at {
-                    self.all.pop();
+    /// Begins or ends an outage at this time, if necessary.
+    fn update_outages(&mut self, at: SimTime, accepts_writes: bool) {
+        match self.all.last_mut() {
+            Some(ongoing) if ongoing.until.is_none() => {
+                if accepts_writes {
+                    ongoing.until = Some(at);
+                    // If it ends at the moment when it began, it was not an outage.
+                    if ongoing.since == at {
+                        self.all.pop();
+                    }
                 }
             }
-            (true, _) => {}
-            (false, Some(last)) if last.until.is_none() => {}
+            _ if accepts_writes => {}
             // The last outage did not really end.
-            (false, Some(last)) if last.until == Some(at) => last.until = None,
-            (false, _) => self.all.push(Outage {
+            Some(last) if last.until == Some(at) => last.until = None,
+            _ => self.all.push(Outage {
                 since: at,
                 until: None,
             }),
         }
     }
 
-    /// Returns whether this may have begun or ended an outage.
-    fn follow(&mut self, record: &Record, scenario: Option<&Scenario>) -> bool {
+    /// Updates the state of replicas and links. Returns whether the record may have begun or ended an outage.
+    fn apply_record(&mut self, record: &Record, scenario: Option<&Scenario>) -> bool {
         match record.kind {
             Kind::Promoted {
                 node,
@@ -163,16 +166,16 @@ impl Outages {
                     settings.is_some_and(|settings| matches!(settings.ack, Ack::Standbys { .. }));
                 let is_first = record.at == SimTime::ZERO;
                 let options = settings.map_or(&DEFAULT_OPTIONS, |settings| &settings.options);
-                let waits = fencing.is_some() || options.backlog == Backlog::AppliedFirst;
+                let must_wait = fencing.is_some() || options.backlog == Backlog::AppliedFirst;
                 self.partitions = self.partitions.max(partition.0 + 1);
-                self.resign(node, Some(partition));
-                self.leaders.push(Lead {
+                self.remove_leader(node, Some(partition));
+                self.leaders.push(Leadership {
                     node,
                     partition,
                     epoch,
                     // The first leader has no predecessor whose lease it would have to wait for.
-                    serves: !waits || is_first,
-                    is_alone: options.ack_leader_alone,
+                    is_serving: !must_wait || is_first,
+                    acks_alone: options.ack_leader_alone,
                     fallen_back: false,
                     // A later leader counts a standby only after it has answered.
                     disconnected: if counts_standbys && !is_first {
@@ -186,21 +189,21 @@ impl Outages {
             }
             Kind::SteppedDown {
                 node, partition, ..
-            } => self.resign(node, Some(partition)),
+            } => self.remove_leader(node, Some(partition)),
             Kind::Serving {
                 node, partition, ..
             }
             | Kind::LeaseRegained { node, partition } => {
-                self.update(node, partition, |lead| lead.serves = true);
+                self.update_leader(node, partition, |leader| leader.is_serving = true);
             }
             Kind::LeaseLost { node, partition } => {
-                self.update(node, partition, |lead| lead.serves = false);
+                self.update_leader(node, partition, |leader| leader.is_serving = false);
             }
             Kind::FellBack { node, partition } => {
-                self.update(node, partition, |lead| lead.fallen_back = true);
+                self.update_leader(node, partition, |leader| leader.fallen_back = true);
             }
             Kind::BackInSync { node, partition } => {
-                self.update(node, partition, |lead| lead.fallen_back = false);
+                self.update_leader(node, partition, |leader| leader.fallen_back = false);
             }
             Kind::Standby {
                 node,
@@ -216,21 +219,21 @@ impl Outages {
                         self.detours.push((node, of));
                     }
                     self.offline &= !of.bit();
-                    self.update(node, partition, |lead| lead.disconnected &= !of.bit());
+                    self.update_leader(node, partition, |leader| leader.disconnected &= !of.bit());
                 } else {
-                    self.update(node, partition, |lead| lead.disconnected |= of.bit());
+                    self.update_leader(node, partition, |leader| leader.disconnected |= of.bit());
                 }
             }
             Kind::InSync { node, members, .. }
                 if scenario.is_some_and(|scenario| scenario.structure.is_manager(node)) =>
             {
-                self.unchained = !members;
+                self.removed_from_chain = !members;
             }
             Kind::InSync {
                 node,
                 partition,
                 members,
-            } => self.update(node, partition, |lead| lead.disconnected = !members),
+            } => self.update_leader(node, partition, |leader| leader.disconnected = !members),
             Kind::Stopped { node, .. }
                 if scenario
                     .is_some_and(|scenario| scenario.has_stopped_applying(node, record.at)) =>
@@ -242,7 +245,7 @@ impl Outages {
                 self.down |= node.bit();
                 self.paused &= !node.bit();
                 self.stopped &= !node.bit();
-                self.resign(node, None);
+                self.remove_leader(node, None);
             }
             Kind::Restarted { node } => {
                 self.down &= !node.bit();
@@ -254,25 +257,25 @@ impl Outages {
             Kind::Resumed { node } => self.paused &= !node.bit(),
             Kind::Cut { .. } | Kind::Healed { .. } => {
                 self.links.follow_cuts(&record.kind);
-                self.detours.retain(|(one, other)| {
-                    let (one, other) = (Place::Node(*one), Place::Node(*other));
-                    self.links.is_cut(one, other) || self.links.is_cut(other, one)
+                self.detours.retain(|(a, b)| {
+                    let (a, b) = (Place::Node(*a), Place::Node(*b));
+                    self.links.is_cut(a, b) || self.links.is_cut(b, a)
                 });
             }
             Kind::Changed { script } => {
-                self.changed = Some(script);
+                self.last_settings_entry = Some(script);
                 if let Some(scenario) = scenario
                     && !matches!(self.settings(scenario).ack, Ack::SemiSync { .. })
                 {
                     let leaders = self.leaders.iter_mut();
-                    leaders.for_each(|lead| lead.fallen_back = false);
+                    leaders.for_each(|leader| leader.fallen_back = false);
                 }
                 let options = scenario.map_or(&DEFAULT_OPTIONS, |scenario| {
                     &self.settings(scenario).options
                 });
                 self.stalled &= options.not_applying;
-                for lead in &mut self.leaders {
-                    lead.is_alone = options.ack_leader_alone;
+                for leader in &mut self.leaders {
+                    leader.acks_alone = options.ack_leader_alone;
                 }
             }
             _ => return false,
@@ -280,16 +283,24 @@ impl Outages {
         true
     }
 
-    fn resign(&mut self, node: NodeId, of: Option<PartitionId>) {
-        self.leaders.retain(|lead| {
-            lead.node != node || of.is_some_and(|partition| lead.partition != partition)
+    /// Ends the node's leadership of one partition, or of all.
+    fn remove_leader(&mut self, node: NodeId, only: Option<PartitionId>) {
+        self.leaders.retain(|leader| {
+            leader.node != node || only.is_some_and(|partition| leader.partition != partition)
         });
     }
 
-    fn update(&mut self, node: NodeId, partition: PartitionId, change: impl FnOnce(&mut Lead)) {
+    fn update_leader(
+        &mut self,
+        node: NodeId,
+        partition: PartitionId,
+        change: impl FnOnce(&mut Leadership),
+    ) {
         let mut leaders = self.leaders.iter_mut();
-        if let Some(lead) = leaders.find(|lead| (lead.node, lead.partition) == (node, partition)) {
-            change(lead);
+        if let Some(leader) =
+            leaders.find(|leader| (leader.node, leader.partition) == (node, partition))
+        {
+            change(leader);
         }
     }
 
@@ -301,7 +312,7 @@ impl Outages {
 
     /// The current settings.
     fn settings<'a>(&self, scenario: &'a Scenario) -> &'a Settings {
-        let changed = self.changed.and_then(|entry| {
+        let changed = self.last_settings_entry.and_then(|entry| {
             let mut script = scenario.script.iter();
             match &script.find(|scripted| scripted.entry == entry)?.does {
                 Intervention::Set(settings) => Some(settings.as_ref()),
@@ -312,29 +323,33 @@ impl Outages {
     }
 
     /// Whether each key can be written from each region now.
-    fn accepts(&self, scenario: Option<&Scenario>) -> bool {
+    fn accepts_writes(&self, scenario: Option<&Scenario>) -> bool {
         let Some(scenario) = scenario else {
-            return self.leads_all(|lead| self.runs(lead.node));
+            return self.all_partitions_have_leader(|leader| self.is_running(leader.node));
         };
         let (structure, settings) = (&scenario.structure, self.settings(scenario));
         let mut keys = (0..structure.keys.max(1)).map(KeyId);
         match structure.kind {
-            ProtocolKind::SingleLeader => self.leads_all(|lead| {
-                self.meets_its_rule(lead, structure, settings)
-                    && self.in_each_region(structure, |_, silent| silent & lead.node.bit() == 0)
+            ProtocolKind::SingleLeader => self.all_partitions_have_leader(|leader| {
+                self.can_collect_acks(leader, structure, settings)
+                    && self.can_write_in_each_region(structure, |_, unreachable| {
+                        unreachable & leader.node.bit() == 0
+                    })
             }),
             ProtocolKind::MultiLeader => keys.all(|key| {
-                self.in_each_region(structure, |region, silent| {
-                    let leader = routing::regional_leader(key, region, silent, structure, settings);
-                    silent & leader.bit() == 0
-                        && (!structure.has_one_log() || self.has_order(leader, structure, settings))
+                self.can_write_in_each_region(structure, |region, unreachable| {
+                    let leader =
+                        routing::regional_leader(key, region, unreachable, structure, settings);
+                    unreachable & leader.bit() == 0
+                        && (!structure.has_one_log()
+                            || self.can_order_write(leader, structure, settings))
                 })
             }),
             ProtocolKind::Leaderless => keys.all(|key| {
-                self.in_each_region(structure, |region, silent| {
+                self.can_write_in_each_region(structure, |region, unreachable| {
                     if settings.options.clients_coordinate {
-                        let is_reached = |node: NodeId| silent & node.bit() == 0;
-                        return has_a_quorum(
+                        let is_reached = |node: NodeId| unreachable & node.bit() == 0;
+                        return has_write_quorum(
                             key,
                             structure.leader_of(region),
                             is_reached,
@@ -342,92 +357,106 @@ impl Outages {
                             settings,
                         );
                     }
-                    let asked = routing::coordinators(region, silent, structure, settings);
-                    let mut asked = asked.into_iter().filter(|node| silent & node.bit() == 0);
+                    let asked = routing::coordinators(region, unreachable, structure, settings);
+                    let mut asked = asked
+                        .into_iter()
+                        .filter(|node| unreachable & node.bit() == 0);
                     asked.any(|coordinator| {
                         let is_reached = |node: NodeId| {
-                            self.runs(node)
+                            self.is_running(node)
                                 && (node == coordinator
                                     || self.are_linked(Place::Node(coordinator), Place::Node(node)))
                         };
-                        has_a_quorum(key, coordinator, is_reached, structure, settings)
+                        has_write_quorum(key, coordinator, is_reached, structure, settings)
                     })
                 })
             }),
         }
     }
 
-    /// Whether at least one client of each region can write. `can` says whether a client can. It gets the client's region
-    /// and, as bits, the nodes that the client does not reach.
-    fn in_each_region(&self, structure: &Structure, can: impl Fn(RegionId, u16) -> bool) -> bool {
-        let silent = |client: Option<Place>| {
+    /// Whether at least one client of each region can write. `can_write` decides that for one client, from its region and the nodes
+    /// that it can't reach (as bits).
+    fn can_write_in_each_region(
+        &self,
+        structure: &Structure,
+        can_write: impl Fn(RegionId, u16) -> bool,
+    ) -> bool {
+        let unreachable = |client: Option<Place>| {
             let nodes = structure.replicas().chain(structure.extras());
-            let silent = nodes.filter(|node| {
+            let unreachable = nodes.filter(|node| {
                 let is_linked = |client| self.are_linked(client, Place::Node(*node));
-                !self.runs(*node) || !client.is_none_or(is_linked)
+                !self.is_running(*node) || !client.is_none_or(is_linked)
             });
-            silent.fold(0, |all, node| all | node.bit())
+            unreachable.fold(0, |bits, node| bits | node.bit())
         };
         let regions = &structure.region_by_client;
         if regions.is_empty() {
             let mut regions = (0..structure.regions).map(RegionId);
-            return regions.all(|region| can(region, silent(None)));
+            return regions.all(|region| can_write(region, unreachable(None)));
         }
         regions.iter().all(|region| {
             let clients = (0..).map(ClientId).zip(regions);
-            let mut clients = clients.filter(|(_, other)| *other == region);
-            clients.any(|(client, _)| can(*region, silent(Some(Place::Client(client)))))
+            let mut clients = clients.filter(|(_, client_region)| *client_region == region);
+            clients.any(|(client, _)| can_write(*region, unreachable(Some(Place::Client(client)))))
         })
     }
 
     /// Systems with many leaders that agree on one order: whether a write at this node can get a position in
     /// that order.
-    fn has_order(&self, node: NodeId, structure: &Structure, settings: &Settings) -> bool {
-        self.leads_all(|lead| {
-            let is_near = lead.node == node || self.reaches(node, lead.node, structure);
+    fn can_order_write(&self, node: NodeId, structure: &Structure, settings: &Settings) -> bool {
+        self.all_partitions_have_leader(|leader| {
+            let reaches_leader = leader.node == node || self.reaches(node, leader.node, structure);
             // A member that relays also waits until it hears from each of the others.
             let mut members = structure
                 .replicas()
-                .filter(|it| lead.disconnected & it.bit() == 0);
+                .filter(|member| leader.disconnected & member.bit() == 0);
             let hears_all = settings.options.relay_after_us == 0
                 || members.all(|member| member == node || self.reaches(node, member, structure));
-            is_near
+            reaches_leader
                 && hears_all
-                && self.runs(lead.node)
-                && self.meets_its_rule(lead, structure, settings)
+                && self.is_running(leader.node)
+                && self.can_collect_acks(leader, structure, settings)
         })
     }
 
     /// Whether each partition has a leader that may serve and for which `accepts` is true. If several
     /// replicas believe that they lead, the one of the highest epoch counts.
-    fn leads_all(&self, accepts: impl Fn(&Lead) -> bool) -> bool {
+    fn all_partitions_have_leader(&self, accepts: impl Fn(&Leadership) -> bool) -> bool {
         (0..self.partitions).map(PartitionId).all(|partition| {
             let leaders = self.leaders.iter();
-            let leaders = leaders.filter(|lead| lead.partition == partition);
-            let leader = leaders.max_by_key(|lead| lead.epoch);
-            leader.is_some_and(|lead| lead.serves && accepts(lead))
+            let leaders = leaders.filter(|leader| leader.partition == partition);
+            let newest = leaders.max_by_key(|leader| leader.epoch);
+            newest.is_some_and(|leader| leader.is_serving && accepts(leader))
         })
     }
 
-    fn meets_its_rule(&self, lead: &Lead, structure: &Structure, settings: &Settings) -> bool {
-        let answers = |node: &NodeId| {
-            self.runs(*node)
+    /// Whether a leader can get the acknowledgements that a write needs, before its client gives up.
+    fn can_collect_acks(
+        &self,
+        leader: &Leadership,
+        structure: &Structure,
+        settings: &Settings,
+    ) -> bool {
+        let can_ack = |node: &NodeId| {
+            self.is_running(*node)
                 && self.offline & node.bit() == 0
-                && self.reaches(lead.node, *node, structure)
+                && self.reaches(leader.node, *node, structure)
                 && (settings.ack_when != AckWhen::Applied
                     || (self.stopped | self.stalled) & node.bit() == 0)
         };
-        let others = || structure.replicas().filter(|node| *node != lead.node);
-        let members = || others().filter(|node| lead.disconnected & node.bit() == 0);
-        let followers = others().filter(answers).count();
+        let others = || structure.replicas().filter(|node| *node != leader.node);
+        let members = || others().filter(|node| leader.disconnected & node.bit() == 0);
+        let followers = others().filter(can_ack).count();
         match settings.ack {
             Ack::Async => true,
             Ack::SemiSync { k, timeout_us } => {
-                lead.fallen_back
+                leader.fallen_back
                     || followers >= usize::from(k)
                     || timeout_us < settings.client_timeout_us
             }
-            Ack::Sync => others().all(|node| answers(&node) || self.unchained & node.bit() != 0),
+            Ack::Sync => {
+                others().all(|node| can_ack(&node) || self.removed_from_chain & node.bit() != 0)
+            }
             Ack::Quorum => {
                 let skips_silent = match settings.options.waits_for_members {
                     MemberWait::Majority => true,
@@ -435,53 +464,61 @@ impl Outages {
                     MemberWait::UntilExpelled => false,
                 };
                 followers + 1 >= structure.majority()
-                    && (skips_silent || members().all(|node| answers(&node)))
+                    && (skips_silent || members().all(|node| can_ack(&node)))
             }
             Ack::Standbys { count, first, list } => {
-                let standbys = list.iter().filter(|node| *node != lead.node);
-                let asked = standbys.filter(|node| !first || lead.disconnected & node.bit() == 0);
-                let most = if first { count.into() } else { usize::MAX };
-                asked.take(most).filter(answers).count() >= usize::from(count)
+                let standbys = list.iter().filter(|node| *node != leader.node);
+                let asked = standbys.filter(|node| !first || leader.disconnected & node.bit() == 0);
+                let limit = if first { count.into() } else { usize::MAX };
+                asked.take(limit).filter(can_ack).count() >= usize::from(count)
             }
             Ack::InSync { min, .. } => {
-                lead.is_alone
-                    || members().count() + 1 >= min.into() && members().all(|node| answers(&node))
+                leader.acks_alone
+                    || members().count() + 1 >= min.into() && members().all(|node| can_ack(&node))
             }
         }
     }
 
     /// Whether two replicas are linked, or use a detour that works.
-    fn reaches(&self, one: NodeId, other: NodeId, structure: &Structure) -> bool {
-        let are_linked = |one, other| self.are_linked(Place::Node(one), Place::Node(other));
-        let relays = |via| self.runs(via) && are_linked(one, via) && are_linked(via, other);
-        are_linked(one, other)
-            || (self.detours.contains(&(one, other)) || self.detours.contains(&(other, one)))
+    fn reaches(&self, a: NodeId, b: NodeId, structure: &Structure) -> bool {
+        let are_linked = |a, b| self.are_linked(Place::Node(a), Place::Node(b));
+        let relays = |via| self.is_running(via) && are_linked(a, via) && are_linked(via, b);
+        are_linked(a, b)
+            || (self.detours.contains(&(a, b)) || self.detours.contains(&(b, a)))
                 && structure.replicas().any(relays)
     }
 
-    fn runs(&self, node: NodeId) -> bool {
+    fn is_running(&self, node: NodeId) -> bool {
         (self.down | self.paused) & node.bit() == 0
     }
 
-    fn are_linked(&self, one: Place, other: Place) -> bool {
-        !self.links.is_cut(one, other) && !self.links.is_cut(other, one)
+    fn are_linked(&self, a: Place, b: Place) -> bool {
+        !self.links.is_cut(a, b) && !self.links.is_cut(b, a)
     }
 }
 
-/// No leader: whether a coordinator in the region of the node `at` reaches the copies that a write of the key waits for.
-fn has_a_quorum(
+/// Leaderless: whether a coordinator reaches the copies that a write of the key waits for. Only its region matters.
+fn has_write_quorum(
     key: KeyId,
-    at: NodeId,
+    coordinator: NodeId,
     is_reached: impl Fn(NodeId) -> bool,
     structure: &Structure,
     settings: &Settings,
 ) -> bool {
-    let may_keep = |node: NodeId| settings.sloppy || structure.copies_of(key).any(|of| of == node);
-    let there = structure
+    let may_store =
+        |node: NodeId| settings.sloppy || structure.copies_of(key).any(|copy| copy == node);
+    let reached = structure
         .replicas()
-        .filter(|node| may_keep(*node) && is_reached(*node));
-    let there = there.fold(0, |all, node| all | node.bit());
-    Quorum::new(settings.write_quorum, settings.w, key, at, structure).is_met(there)
+        .filter(|node| may_store(*node) && is_reached(*node));
+    let reached = reached.fold(0, |bits, node| bits | node.bit());
+    Quorum::new(
+        settings.write_quorum,
+        settings.w,
+        key,
+        coordinator,
+        structure,
+    )
+    .is_met(reached)
 }
 
 #[cfg(test)]
