@@ -16,7 +16,7 @@
 //! # Ok::<(), history::ParseError>(())
 //! ```
 //!
-//! A history is a text with one JSON object a line: what each session asked for, what it was told, and when. The
+//! A history is a text with one JSON object a line: what each session asked for, what it got back, and when. The
 //! reader also takes the histories and logs of Jepsen, a table with a header, and rows as courses write them:
 //! `P1: W(x)a R(x)b`.
 //!
@@ -60,7 +60,7 @@
 //!   a search decides, or says `unknown` when its budget is spent.
 //! - `sequential`: one order of all operations on all keys that respects each session's order explains them.
 //! - `causal`: causal memory, as textbooks define it. For each session, one order of all writes and of its own operations
-//!   contains "happened before" (session order and reads-from) and explains what it was told.
+//!   contains "happened before" (session order and reads-from) and explains what it got back.
 //! - `causal_convergent`: causal convergence. There is an order of all writes which contains "happened before",
 //!   and each operation saw the last, in that order, of the writes that happened before it. Judged
 //!   by the bad patterns of Bouajjani, Enea, Guerraoui and Hamza, "On verifying causal consistency" (2017). It
@@ -111,15 +111,15 @@ pub use report::{
     Assessment, Budget, Consistency, Judge, PROMISES, Report, Verdict, judge, judge_one_primary,
 };
 
-/// A session, by its place in [`History::sessions`].
+/// A session, by its index in [`History::sessions`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct SessionId(pub u32);
 
-/// A key, by its place in [`History::keys`].
+/// A key, by its index in [`History::keys`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct KeyId(pub u32);
 
-/// A value, by its place in [`History::values`].
+/// A value, by its index in [`History::values`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct ValueId(pub u32);
 
@@ -132,9 +132,9 @@ pub struct History {
     pub keys: Vec<String>,
     /// The different values.
     pub values: Vec<Scalar>,
-    /// By key, its initial value.
+    /// For each key, its initial value.
     pub initial: Vec<ValueId>,
-    /// By key, the values in the order in which the store installed them, if the file says so.
+    /// For each key, the values in the order in which the store installed them, if the file says so.
     pub version_order: Vec<Option<Vec<ValueId>>>,
     /// The operations, by `invoke`, then by `return`, then by line. Reads that returned nothing are left out.
     pub operations: Vec<Operation>,
@@ -151,13 +151,13 @@ pub struct History {
 pub struct Operation {
     /// The line of the file, from 1.
     pub line: u32,
-    /// Its session.
+    /// The session that issued the operation.
     pub session: SessionId,
-    /// Its key.
+    /// The key that the operation is on.
     pub key: KeyId,
-    /// What it did.
+    /// What the operation did.
     pub action: Action,
-    /// When it was invoked: the place of that time among all times of the file.
+    /// When it was invoked: the rank of that time among all times of the file.
     pub begins: u32,
     /// When it returned, likewise; `None` if its outcome is unknown.
     pub ends: Option<u32>,
@@ -166,32 +166,43 @@ pub struct Operation {
 /// What an operation did, or may have done if its outcome is unknown.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Action {
-    /// It wrote this value.
+    /// A write of this value.
     Write(ValueId),
-    /// It returned this value.
+    /// A read that returned this value.
     Read(ValueId),
-    /// It found the first value and replaced it with the second.
+    /// A successful `cas`: it found the first value and replaced it with the second.
     Swap(ValueId, ValueId),
-    /// It found another value than this one.
+    /// A failed `cas`: it found another value than this one.
     NoSwap(ValueId),
 }
 
+impl Action {
+    /// Whether a key that holds `value` explains what the action saw. False for a write, which sees nothing.
+    fn can_observe(self, value: ValueId) -> bool {
+        match self {
+            Action::Read(seen) | Action::Swap(seen, _) => seen == value,
+            Action::NoSwap(expected) => expected != value,
+            Action::Write(_) => false,
+        }
+    }
+}
+
 impl Operation {
-    /// Its place among the operations of its session: by invocation, then by return, then by line. If its
+    /// The order among the operations of a session: by invocation, then by return, then by line. If its
     /// outcome is unknown, it is placed as if it had taken no time.
-    fn order(&self) -> (u32, u32, u32) {
+    fn sort_key(&self) -> (u32, u32, u32) {
         (self.begins, self.ends.unwrap_or(self.begins), self.line)
     }
 
     /// Whether both are reads of one transaction.
-    fn is_one_step_with(&self, other: &Operation) -> bool {
-        let is_read = |one: &Operation| matches!(one.action, Action::Read(_));
-        (self.order(), self.session) == (other.order(), other.session)
+    fn is_same_transaction(&self, other: &Operation) -> bool {
+        let is_read = |op: &Operation| matches!(op.action, Action::Read(_));
+        (self.sort_key(), self.session) == (other.sort_key(), other.session)
             && is_read(self)
             && is_read(other)
     }
 
-    /// What it wrote, or may have written.
+    /// The value that the operation wrote, or may have written.
     fn wrote(&self) -> Option<ValueId> {
         match self.action {
             Action::Write(value) | Action::Swap(_, value) => Some(value),
@@ -199,12 +210,20 @@ impl Operation {
         }
     }
 
-    /// Whether it learnt something about the value: a read or a swap that returned.
-    fn is_answer(&self) -> bool {
+    /// The value that a read or a swap has to find, even if its outcome is unknown.
+    fn expected(&self) -> Option<ValueId> {
+        match self.action {
+            Action::Read(value) | Action::Swap(value, _) => Some(value),
+            Action::Write(_) | Action::NoSwap(_) => None,
+        }
+    }
+
+    /// Whether the operation learnt something about the value: a read or a swap that returned.
+    fn is_observation(&self) -> bool {
         self.ends.is_some() && !matches!(self.action, Action::Write(_))
     }
 
-    /// What it certainly saw.
+    /// The value that the operation certainly saw.
     fn saw(&self) -> Option<ValueId> {
         match self.action {
             Action::Read(value) => Some(value),
@@ -220,7 +239,9 @@ impl History {
     pub fn doubts(&self) -> Vec<String> {
         let names = [self.alike(), self.lost_letters()].into_iter().flatten();
         let all = names.chain(self.doubts.iter().cloned());
-        let one_value = self.one_value().map(|doubt| self.worded(&doubt));
+        let one_value = self
+            .one_value()
+            .map(|doubt| self.reword_for_courses(&doubt));
         all.chain(one_value).collect()
     }
 
@@ -228,7 +249,7 @@ impl History {
     pub fn summary(&self) -> String {
         let count =
             |number: usize, one| text::number::count(number as u64, one, &format!("{one}s"));
-        let open = self.operations.iter().filter(|one| one.ends.is_none());
+        let open = self.operations.iter().filter(|op| op.ends.is_none());
         let open = match open.count() {
             0 => String::new(),
             open => format!(
@@ -241,7 +262,7 @@ impl History {
             1 => " 1 operation failed and was left out.".to_owned(),
             failed => format!(" {failed} operations failed and were left out."),
         };
-        let unused = self.unused.said().map(|said| format!(" {said}"));
+        let unused = self.unused.sentence().map(|said| format!(" {said}"));
         let zero = if self.unused.form.begins_with_zero {
             " A 0 that nobody wrote counts as the first value."
         } else {
@@ -256,7 +277,7 @@ impl History {
         )
     }
 
-    /// The same history for a store that installs writes in the order in which they are done, as one primary does.
+    /// Returns the history of a store that installs writes in the order in which they are done, as one primary does.
     /// Each key gets that order as its `version_order`, unless the file gives one. It gets none if the times don't
     /// show the order: if two of its writes overlap, or if the outcome of one is unknown. [`judge_one_primary`] uses the times of
     /// such keys, too.
@@ -264,26 +285,24 @@ impl History {
     pub fn of_one_primary(mut self) -> Self {
         let by_key = self.by_key();
         for (operations, order) in by_key.iter().zip(&mut self.version_order) {
-            let writes = operations.iter().filter(|one| one.wrote().is_some());
+            let writes = operations.iter().filter(|op| op.wrote().is_some());
             let writes: Vec<&Operation> = writes.collect();
-            let is_clear = writes.iter().all(|one| one.ends.is_some())
-                && writes
-                    .windows(2)
-                    .all(|pair| pair[0].ends < Some(pair[1].begins));
+            let is_clear = writes.iter().all(|op| op.ends.is_some())
+                && writes.array_windows().all(|[a, b]| a.ends < Some(b.begins));
             if order.is_none() && is_clear {
-                *order = Some(writes.iter().filter_map(|one| one.wrote()).collect());
+                *order = Some(writes.iter().filter_map(|op| op.wrote()).collect());
             }
         }
         self
     }
 
-    /// By key, its operations in order.
+    /// For each key, its operations in order.
     fn by_key(&self) -> Vec<Vec<Operation>> {
         by_key(&self.operations, self.keys.len())
     }
 }
 
-/// By key, the operations on it in order.
+/// For each key, the operations on it in order.
 fn by_key(operations: &[Operation], keys: usize) -> Vec<Vec<Operation>> {
     let mut by_key = vec![Vec::new(); keys];
     for operation in operations {
@@ -292,27 +311,27 @@ fn by_key(operations: &[Operation], keys: usize) -> Vec<Vec<Operation>> {
     by_key
 }
 
-/// How much work is left.
+/// The remaining work budget of a search.
 struct Steps {
-    left: u64,
+    remaining: u64,
 }
 
 impl Steps {
     fn new(steps: u64) -> Self {
-        Steps { left: steps }
+        Steps { remaining: steps }
     }
 
     /// Spends some steps. Returns false if none are left.
-    fn take(&mut self, steps: u64) -> bool {
-        self.left = self.left.saturating_sub(steps);
-        self.left > 0
+    fn spend(&mut self, steps: u64) -> bool {
+        self.remaining = self.remaining.saturating_sub(steps);
+        self.remaining > 0
     }
 
-    fn left(&self) -> u64 {
-        self.left
+    fn remaining(&self) -> u64 {
+        self.remaining
     }
 
     fn is_spent(&self) -> bool {
-        self.left == 0
+        self.remaining == 0
     }
 }

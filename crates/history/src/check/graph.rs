@@ -1,57 +1,58 @@
-//! Operations and what happened before each, as vectors.
+//! The "happened before" graph of a history's operations, with vector clocks.
 //!
 //! Each session is a chain. An operation of unknown outcome comes before nothing in its session, so it is a chain of
-//! its own. So the past of an operation is a vector: for each chain, how many of its operations happened before.
+//! its own. The *past* of an operation is a vector clock: for each chain, how many of its operations happened before.
 
 use crate::check::lists::Lists;
 use crate::{Action, Operation, Steps, ValueId};
 
-/// A chain, and its writes to a key: the place in the chain, and the node.
+/// A chain's number, and its writes to one key: each with its position in the chain and its node.
 type Chain = (usize, Vec<(u32, usize)>);
 
-/// Operations, and edges between them.
+/// Operations as nodes, with each session's order. Callers pass further edges as `extra_edges`. A node is an index into `nodes`.
 pub(crate) struct Graph {
     pub(crate) nodes: Vec<Operation>,
-    /// By node, its chain, and its place in the chain from 1.
-    place: Vec<(usize, u32)>,
+    /// For each node, its chain, and its position in the chain from 1.
+    position: Vec<(usize, u32)>,
     chains: usize,
-    /// By node, the previous one in its session.
+    /// For each node, the previous one in its session.
     before: Vec<Option<usize>>,
     /// Keys and values, and the nodes that write them, sorted.
     writers: Vec<((u32, ValueId), usize)>,
-    /// By key, the same in the order of the nodes.
+    /// For each key, its entries of `writers` in the order of the nodes.
     in_order: Vec<Vec<((u32, ValueId), usize)>>,
-    /// By key, the chains that write to it, each with the places of its writes.
+    /// For each key, the chains that write to it, each with its writes.
     by_key: Vec<Vec<Chain>>,
 }
 
-/// By node, how many operations of each chain happened before it.
+/// The vector clocks of all nodes: how many operations of each chain happened before each.
 pub(crate) struct Pasts {
     chains: usize,
     counts: Vec<u32>,
 }
 
 impl Graph {
-    /// The graph of these operations and of each session's order. It leaves out an operation of unknown outcome if
+    /// Builds the graph of the session orders. Leaves out an operation of unknown outcome if
     /// nobody can have seen its write, because it may never have happened.
-    pub(crate) fn of(operations: &[Operation]) -> Self {
+    pub(crate) fn new(operations: &[Operation]) -> Self {
         let mut seen: Vec<(u32, ValueId)> = Vec::new();
-        let mut shunned: Vec<u32> = Vec::new();
+        // A failed `cas` may have seen any write to its key.
+        let mut keys_with_failed_cas: Vec<u32> = Vec::new();
         for operation in operations {
             match operation.action {
                 Action::Read(value) | Action::Swap(value, _) => seen.push((operation.key.0, value)),
-                Action::NoSwap(_) => shunned.push(operation.key.0),
+                Action::NoSwap(_) => keys_with_failed_cas.push(operation.key.0),
                 Action::Write(_) => {}
             }
         }
         seen.sort_unstable();
-        shunned.sort_unstable();
+        keys_with_failed_cas.sort_unstable();
         let is_node = |operation: &&Operation| {
             let key = operation.key.0;
             let is_seen = |value| seen.binary_search(&(key, value)).is_ok();
             operation.ends.is_some()
                 || operation.wrote().is_some_and(is_seen)
-                || shunned.binary_search(&key).is_ok()
+                || keys_with_failed_cas.binary_search(&key).is_ok()
         };
         let nodes: Vec<Operation> = operations.iter().filter(is_node).copied().collect();
         let sessions = nodes
@@ -65,7 +66,7 @@ impl Graph {
             .max()
             .unwrap_or(0);
         let mut graph = Graph {
-            place: Vec::new(),
+            position: Vec::new(),
             chains: 0,
             before: vec![None; nodes.len()],
             writers: Vec::new(),
@@ -73,22 +74,22 @@ impl Graph {
             by_key: vec![Vec::new(); keys],
             nodes,
         };
-        // By session, its chain and the last node of it.
+        // For each session, the chain, position and node of its last operation that returned.
         let mut last: Vec<Option<(usize, u32, usize)>> = vec![None; sessions];
         for (node, operation) in graph.nodes.iter().enumerate() {
             let last = &mut last[operation.session.0 as usize];
             graph.before[node] = last.map(|(_, _, node)| node);
-            let place = match *last {
-                Some((chain, place, _)) if operation.ends.is_some() => (chain, place + 1),
+            let (chain, position) = match *last {
+                Some((chain, position, _)) if operation.ends.is_some() => (chain, position + 1),
                 _ => {
                     graph.chains += 1;
                     (graph.chains - 1, 1)
                 }
             };
             if operation.ends.is_some() {
-                *last = Some((place.0, place.1, node));
+                *last = Some((chain, position, node));
             }
-            graph.place.push(place);
+            graph.position.push((chain, position));
             let Some(value) = operation.wrote() else {
                 continue;
             };
@@ -96,9 +97,9 @@ impl Graph {
             graph.writers.push(writer);
             graph.in_order[operation.key.0 as usize].push(writer);
             let of_key = &mut graph.by_key[operation.key.0 as usize];
-            match of_key.binary_search_by_key(&place.0, |(chain, _)| *chain) {
-                Ok(found) => of_key[found].1.push((place.1, node)),
-                Err(missing) => of_key.insert(missing, (place.0, vec![(place.1, node)])),
+            match of_key.binary_search_by_key(&chain, |(chain, _)| *chain) {
+                Ok(found) => of_key[found].1.push((position, node)),
+                Err(missing) => of_key.insert(missing, (chain, vec![(position, node)])),
             }
         }
         graph.writers.sort_unstable();
@@ -107,8 +108,12 @@ impl Graph {
 
     /// The nodes that write this value, in order.
     pub(crate) fn writers(&self, key: u32, value: ValueId) -> impl Iterator<Item = usize> + '_ {
-        let from = self.writers.partition_point(|(of, _)| *of < (key, value));
-        let to = self.writers.partition_point(|(of, _)| *of <= (key, value));
+        let from = self
+            .writers
+            .partition_point(|(entry, _)| *entry < (key, value));
+        let to = self
+            .writers
+            .partition_point(|(entry, _)| *entry <= (key, value));
         self.writers[from..to].iter().map(|(_, node)| *node)
     }
 
@@ -117,10 +122,14 @@ impl Graph {
     pub(crate) fn seen_by(&self, node: usize) -> impl Iterator<Item = usize> + '_ {
         let operation = &self.nodes[node];
         let key = operation.key.0;
-        let (writers, shunned) = match operation.action {
+        let (writers, excluded) = match operation.action {
             Action::Read(value) | Action::Swap(value, _) => {
-                let from = self.writers.partition_point(|(of, _)| *of < (key, value));
-                let to = self.writers.partition_point(|(of, _)| *of <= (key, value));
+                let from = self
+                    .writers
+                    .partition_point(|(entry, _)| *entry < (key, value));
+                let to = self
+                    .writers
+                    .partition_point(|(entry, _)| *entry <= (key, value));
                 (&self.writers[from..to], None)
             }
             Action::NoSwap(value) => (self.in_order[key as usize].as_slice(), Some((key, value))),
@@ -135,7 +144,9 @@ impl Graph {
             .iter()
             .rev()
             .chain(writers[late..].iter().rev());
-        let fits = move |of: &&((u32, ValueId), usize)| Some(of.0) != shunned && of.1 != node;
+        let fits = move |&&(entry, write): &&((u32, ValueId), usize)| {
+            Some(entry) != excluded && write != node
+        };
         likely.filter(fits).map(|(_, write)| *write)
     }
 
@@ -146,13 +157,13 @@ impl Graph {
 
     /// The number of a node's chain.
     pub(crate) fn chain(&self, node: usize) -> usize {
-        self.place[node].0
+        self.position[node].0
     }
 
-    /// The last read of a node's transaction, or the node itself. Its past is that of the whole step.
-    pub(crate) fn end_of_step(&self, node: usize) -> usize {
+    /// The last read of a node's transaction, or the node itself. That read's past is the past of the whole transaction.
+    pub(crate) fn end_of_transaction(&self, node: usize) -> usize {
         let rest = &self.nodes[node + 1..];
-        let is_same = |other: &Operation| self.nodes[node].is_one_step_with(other);
+        let is_same = |other: &Operation| self.nodes[node].is_same_transaction(other);
         if rest.first().is_some_and(is_same) {
             node + rest.partition_point(is_same)
         } else {
@@ -160,59 +171,65 @@ impl Graph {
         }
     }
 
-    /// An order of all nodes that respects the sessions and the edges `more`. `None` if they form a circle.
-    pub(crate) fn order(&self, more: &[(usize, usize)]) -> Option<Vec<usize>> {
-        let order = self.orderly(more);
+    /// A topological order of all nodes that respects the sessions and the edges `extra_edges`. `None` if they form a cycle.
+    pub(crate) fn order(&self, extra_edges: &[(usize, usize)]) -> Option<Vec<usize>> {
+        let order = self.topological_prefix(extra_edges);
         (order.len() == self.nodes.len()).then_some(order)
     }
 
-    /// A node on a circle, if these edges make one.
-    pub(crate) fn on_circle(&self, more: &[(usize, usize)]) -> Option<usize> {
-        let mut is_left = vec![true; self.nodes.len()];
-        for node in self.orderly(more) {
-            is_left[node] = false;
+    /// A node on a cycle, if these edges make one.
+    pub(crate) fn node_on_cycle(&self, extra_edges: &[(usize, usize)]) -> Option<usize> {
+        let mut is_unsorted = vec![true; self.nodes.len()];
+        for node in self.topological_prefix(extra_edges) {
+            is_unsorted[node] = false;
         }
-        let before = Lists::of(self.nodes.len(), more.iter().map(|(from, to)| (*to, *from)));
-        // Each node that is left has one before it that is left too. So going back far enough leads into a circle.
-        let mut node = is_left.iter().position(|is_left| *is_left)?;
+        let before = Lists::new(
+            self.nodes.len(),
+            extra_edges.iter().map(|(from, to)| (*to, *from)),
+        );
+        // Each node that is left has one before it that is left too. So going back far enough leads into a cycle.
+        let mut node = is_unsorted.iter().position(|is_unsorted| *is_unsorted)?;
         for _ in 0..self.nodes.len() {
             let mut before = self.before[node].iter().chain(before.get(node));
-            node = *before.find(|before| is_left[**before])?;
+            node = *before.find(|before| is_unsorted[**before])?;
         }
         Some(node)
     }
 
-    /// The longest beginning of such an order.
-    fn orderly(&self, more: &[(usize, usize)]) -> Vec<usize> {
+    /// Sorts topologically (Kahn's algorithm). Nodes on or after a cycle are missing from the result.
+    fn topological_prefix(&self, extra_edges: &[(usize, usize)]) -> Vec<usize> {
         let count = self.nodes.len();
-        let own = self.before.iter().zip(0..);
-        let own = own.filter_map(|(from, to)| Some(((*from)?, to)));
-        let edges = own.chain(more.iter().copied());
-        let mut left = vec![0_u32; count];
+        let session_edges = self.before.iter().zip(0..);
+        let session_edges = session_edges.filter_map(|(from, to)| Some(((*from)?, to)));
+        let edges = session_edges.chain(extra_edges.iter().copied());
+        let mut in_degree = vec![0_u32; count];
         for (_, to) in edges.clone() {
-            left[to] += 1;
+            in_degree[to] += 1;
         }
-        let after = Lists::of(count, edges);
-        let mut order: Vec<usize> = (0..count).filter(|node| left[*node] == 0).collect();
-        let mut at = 0;
-        while at < order.len() {
-            for next in after.get(order[at]) {
-                left[*next] -= 1;
-                if left[*next] == 0 {
+        let after = Lists::new(count, edges);
+        let mut order: Vec<usize> = (0..count).filter(|node| in_degree[*node] == 0).collect();
+        let mut cursor = 0;
+        while cursor < order.len() {
+            for next in after.get(order[cursor]) {
+                in_degree[*next] -= 1;
+                if in_degree[*next] == 0 {
                     order.push(*next);
                 }
             }
-            at += 1;
+            cursor += 1;
         }
         order
     }
 
     /// What happened before each node, if these edges count too. `None` if something happened before itself.
-    pub(crate) fn pasts(&self, more: &[(usize, usize)], steps: &mut Steps) -> Option<Pasts> {
-        steps.take((self.nodes.len() + more.len()) as u64 * (self.chains as u64 / 4 + 2));
+    pub(crate) fn pasts(&self, extra_edges: &[(usize, usize)], steps: &mut Steps) -> Option<Pasts> {
+        steps.spend((self.nodes.len() + extra_edges.len()) as u64 * (self.chains as u64 / 4 + 2));
         let mut pasts = self.no_pasts();
-        let others = Lists::of(self.nodes.len(), more.iter().map(|(from, to)| (*to, *from)));
-        for node in self.order(more)? {
+        let others = Lists::new(
+            self.nodes.len(),
+            extra_edges.iter().map(|(from, to)| (*to, *from)),
+        );
+        for node in self.order(extra_edges)? {
             for before in self.before[node].iter().chain(others.get(node)) {
                 self.inherit(&mut pasts, *before, node);
             }
@@ -232,12 +249,12 @@ impl Graph {
     pub(crate) fn inherit(&self, pasts: &mut Pasts, from: usize, to: usize) {
         for chain in 0..self.chains {
             let count = pasts.counts[from * self.chains + chain];
-            let own = &mut pasts.counts[to * self.chains + chain];
-            *own = (*own).max(count);
+            let entry = &mut pasts.counts[to * self.chains + chain];
+            *entry = (*entry).max(count);
         }
-        let (chain, place) = self.place[from];
-        let own = &mut pasts.counts[to * self.chains + chain];
-        *own = (*own).max(place);
+        let (chain, position) = self.position[from];
+        let entry = &mut pasts.counts[to * self.chains + chain];
+        *entry = (*entry).max(position);
     }
 
     /// How much memory the pasts take, in words.
@@ -246,9 +263,9 @@ impl Graph {
     }
 
     /// Whether one node happened before another.
-    pub(crate) fn is_before(&self, pasts: &Pasts, one: usize, other: usize) -> bool {
-        let (chain, place) = self.place[one];
-        pasts.of(other)[chain] >= place
+    pub(crate) fn is_before(&self, pasts: &Pasts, earlier: usize, later: usize) -> bool {
+        let (chain, position) = self.position[earlier];
+        pasts.clock(later)[chain] >= position
     }
 
     /// For each chain, its last write to a key that happened before a node.
@@ -258,16 +275,16 @@ impl Graph {
         node: usize,
         key: u32,
     ) -> impl Iterator<Item = usize> + 'a {
-        let past = pasts.of(node);
+        let past = pasts.clock(node);
         self.by_key[key as usize]
             .iter()
             .filter_map(|(chain, writes)| {
-                let upto = writes.partition_point(|(place, _)| *place <= past[*chain]);
-                upto.checked_sub(1).map(|last| writes[last].1)
+                let end = writes.partition_point(|(position, _)| *position <= past[*chain]);
+                end.checked_sub(1).map(|last| writes[last].1)
             })
     }
 
-    /// For each chain, its last write to a key of which something is true. That must be true of its earlier writes, too.
+    /// For each chain, its last write to a key for which `is_true` holds. It must then hold for the chain's earlier writes, too.
     pub(crate) fn last_writes_that(
         &self,
         key: u32,
@@ -276,8 +293,8 @@ impl Graph {
         self.by_key[key as usize]
             .iter()
             .filter_map(move |(_, writes)| {
-                let upto = writes.partition_point(|(_, write)| is_true(*write));
-                upto.checked_sub(1).map(|last| writes[last].1)
+                let end = writes.partition_point(|(_, write)| is_true(*write));
+                end.checked_sub(1).map(|last| writes[last].1)
             })
     }
 
@@ -285,8 +302,8 @@ impl Graph {
     pub(crate) fn running(&self, later: impl Fn(usize, usize) -> usize) -> Vec<usize> {
         let mut running: Vec<usize> = (0..self.nodes.len()).collect();
         for (_, writes) in self.by_key.iter().flatten() {
-            for pair in writes.windows(2) {
-                running[pair[1].1] = later(running[pair[0].1], pair[1].1);
+            for &[(_, previous), (_, write)] in writes.array_windows() {
+                running[write] = later(running[previous], write);
             }
         }
         running
@@ -317,7 +334,7 @@ impl Graph {
 }
 
 impl Pasts {
-    fn of(&self, node: usize) -> &[u32] {
+    fn clock(&self, node: usize) -> &[u32] {
         &self.counts[node * self.chains..][..self.chains]
     }
 }

@@ -1,4 +1,4 @@
-//! Parts of a history that have no session and no key in common.
+//! Splits a history into parts that have no session and no key in common, and judges each.
 //!
 //! Without real time, such parts do not affect each other: if each part has an order, the whole has one. So each part
 //! is judged alone. A hundred locks with sessions of their own cost no more than one lock that is a hundred times as
@@ -12,10 +12,8 @@ pub(crate) fn judge(
     steps: &mut Steps,
     mut judge: impl FnMut(&[Operation], &[ValueId], &mut Steps) -> Verdict,
 ) -> Verdict {
-    let mut parts = Parts::of(history);
-    let part_of: Vec<u32> = (0..history.keys.len())
-        .map(|key| parts.number(key))
-        .collect();
+    let mut parts = UnionFind::new(history);
+    let part_of: Vec<u32> = (0..history.keys.len()).map(|key| parts.root(key)).collect();
     let mut sizes = vec![0_u32; history.keys.len() + history.sessions.len()];
     for operation in &history.operations {
         sizes[part_of[operation.key.0 as usize] as usize] += 1;
@@ -29,7 +27,7 @@ pub(crate) fn judge(
     let mut verdict = Verdict::Yes;
     let mut keys = vec![None; history.keys.len()];
     let mut sessions = vec![None; history.sessions.len()];
-    let parts = operations.chunk_by(|one, next| part(one) == part(next));
+    let parts = operations.chunk_by(|a, b| part(a) == part(b));
     let lengths: Vec<usize> = parts.map(<[_]>::len).collect();
     let mut rest = operations.as_mut_slice();
     for length in lengths {
@@ -56,28 +54,29 @@ pub(crate) fn judge(
     verdict
 }
 
-/// Keys, and after them sessions. Each refers to another one of its part, or to itself if it represents the part.
-struct Parts(Vec<u32>);
+/// A union-find structure over the keys, followed by the sessions. Each entry is the index of its parent; a root is its own
+/// parent.
+struct UnionFind(Vec<u32>);
 
-impl Parts {
-    fn of(history: &History) -> Self {
+impl UnionFind {
+    fn new(history: &History) -> Self {
         let keys = history.keys.len();
-        let mut parts = Parts((0..(keys + history.sessions.len()) as u32).collect());
+        let mut parts = UnionFind((0..(keys + history.sessions.len()) as u32).collect());
         for operation in &history.operations {
-            let key = parts.number(operation.key.0 as usize);
-            let session = parts.number(keys + operation.session.0 as usize);
+            let key = parts.root(operation.key.0 as usize);
+            let session = parts.root(keys + operation.session.0 as usize);
             parts.0[session as usize] = key;
         }
         parts
     }
 
     /// The representative of the part that a key or session belongs to.
-    fn number(&mut self, mut of: usize) -> u32 {
-        while self.0[of] as usize != of {
-            let next = self.0[of] as usize;
-            self.0[of] = self.0[next];
-            of = next;
+    fn root(&mut self, mut node: usize) -> u32 {
+        while self.0[node] as usize != node {
+            let next = self.0[node] as usize;
+            self.0[node] = self.0[next];
+            node = next;
         }
-        of as u32
+        node as u32
     }
 }

@@ -1,4 +1,4 @@
-//! Which operations of a session follow each other within one moment of the clock, and which overlap.
+//! Finds the operations of a session that *touch* (one returns at the moment when the next is invoked), and those that overlap.
 //!
 //! A session may return from one operation and begin the next while its clock shows the same time. Its
 //! operations are still in order: an operation that has returned when another is invoked precedes it. If both
@@ -12,7 +12,7 @@ use crate::Operation;
 pub(crate) fn touching(operations: &[Operation]) -> Vec<Vec<usize>> {
     let mut sessions: Vec<Session> = Vec::new();
     let mut touching = Vec::with_capacity(operations.len());
-    for (place, operation) in operations.iter().enumerate() {
+    for (index, operation) in operations.iter().enumerate() {
         let number = operation.session.0 as usize;
         if sessions.len() <= number {
             sessions.resize_with(number + 1, Session::default);
@@ -21,8 +21,8 @@ pub(crate) fn touching(operations: &[Operation]) -> Vec<Vec<usize>> {
         touching.push(session.returned_at(operation.begins).to_vec());
         match operation.ends {
             // What precedes this operation also precedes all later ones, so this one is enough.
-            Some(ends) if ends == operation.begins => session.returned = vec![place],
-            Some(ends) => session.pending.push((ends, place)),
+            Some(ends) if ends == operation.begins => session.returned = vec![index],
+            Some(ends) => session.pending.push((ends, index)),
             None => {}
         }
     }
@@ -32,7 +32,7 @@ pub(crate) fn touching(operations: &[Operation]) -> Vec<Vec<usize>> {
 /// Two operations of one session that overlap, if there are any: the second was invoked before the first had
 /// returned. The reads of a transaction are one step, so they don't count.
 pub(crate) fn overlapping(operations: &[Operation]) -> Option<(&Operation, &Operation)> {
-    // By session, the operation that returned last.
+    // For each session, the operation that returned last.
     let mut latest: Vec<Option<&Operation>> = Vec::new();
     operations.iter().find_map(|operation| {
         let session = operation.session.0 as usize;
@@ -41,7 +41,7 @@ pub(crate) fn overlapping(operations: &[Operation]) -> Option<(&Operation, &Oper
         }
         let latest = &mut latest[session];
         let overlapped = latest.filter(|latest| {
-            latest.ends > Some(operation.begins) && !latest.is_one_step_with(operation)
+            latest.ends > Some(operation.begins) && !latest.is_same_transaction(operation)
         });
         if operation.ends > latest.and_then(|latest| latest.ends) {
             *latest = Some(operation);
@@ -53,7 +53,7 @@ pub(crate) fn overlapping(operations: &[Operation]) -> Option<(&Operation, &Oper
 /// What a session has done so far.
 #[derive(Default)]
 struct Session {
-    /// When its open operations return, and their places.
+    /// When its open operations return, and their indices.
     pending: Vec<(u32, usize)>,
     /// The moment at which it last began an operation.
     moment: Option<u32>,
@@ -69,9 +69,9 @@ impl Session {
             self.returned.clear();
         }
         let returned = &mut self.returned;
-        self.pending.retain(|(ends, place)| {
+        self.pending.retain(|(ends, index)| {
             if *ends == moment {
-                returned.push(*place);
+                returned.push(*index);
             }
             *ends > moment
         });

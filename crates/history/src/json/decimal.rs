@@ -3,7 +3,7 @@
 use std::cmp::Ordering;
 use std::fmt;
 
-/// How many digits fit into the first part of a number.
+/// How many digits [`Decimal::head`] holds: all numbers of that length fit into a `u64`.
 const HEAD_DIGITS: usize = 19;
 
 /// An exact decimal number: the digits after `0.`, times ten to the power of `exponent`.
@@ -19,7 +19,7 @@ pub struct Decimal {
 
 impl Decimal {
     /// A number from the digits before and after its point, times ten to the power of `power`.
-    pub(super) fn of(negative: bool, whole: &str, fraction: &str, power: i32) -> Self {
+    pub(super) fn new(negative: bool, whole: &str, fraction: &str, power: i32) -> Self {
         let digits = || whole.bytes().chain(fraction.bytes());
         let leading = digits().take_while(|digit| *digit == b'0').count();
         let mut head = 0;
@@ -55,7 +55,7 @@ impl Decimal {
         }
     }
 
-    /// How many digits it has before its point, without zeros at the beginning.
+    /// How many digits the number has before its point, without zeros at the beginning.
     pub(crate) fn whole_digits(&self) -> usize {
         usize::try_from(self.exponent).unwrap_or(0)
     }
@@ -74,16 +74,16 @@ impl Ord for Decimal {
             (_, true) => -1,
             (_, false) => 1,
         };
-        let size = |one: &Self, other: &Self| {
-            let exponents = one.exponent.cmp(&other.exponent);
-            let heads = exponents.then(one.head.cmp(&other.head));
-            heads.then_with(|| one.tail.cmp(&other.tail))
+        let cmp_magnitude = |a: &Self, b: &Self| {
+            let exponents = a.exponent.cmp(&b.exponent);
+            let heads = exponents.then(a.head.cmp(&b.head));
+            heads.then_with(|| a.tail.cmp(&b.tail))
         };
         sign(self).cmp(&sign(other)).then_with(|| {
             if self.negative {
-                size(other, self)
+                cmp_magnitude(other, self)
             } else {
-                size(self, other)
+                cmp_magnitude(self, other)
             }
         })
     }

@@ -1,4 +1,4 @@
-//! JSON as a history needs it: scalars are compared by their exact value, and no object has a field twice.
+//! A JSON parser for histories: scalars are compared by their exact value, and no object may have a field twice.
 //!
 //! A number is kept as its decimal digits, and never as a float. So 0.1 is exactly 0.1, and `1`, `1.0` and `10e-1`
 //! are the same value. Two integers beyond 2^53 stay different.
@@ -41,22 +41,22 @@ pub enum Json {
 /// The fields of an object, in the order of the file.
 pub type Fields = Vec<(Cow<'static, str>, Json)>;
 
-/// The names that most fields have. They need no memory of their own.
-const NAMES: [&str; 9] = [
+/// The names that most fields have. These are borrowed instead of allocated.
+const COMMON_FIELD_NAMES: [&str; 9] = [
     "session", "op", "key", "value", "invoke", "return", "from", "to", "ok",
 ];
 
 /// Why a text is not JSON.
 #[derive(Debug)]
 pub struct Malformed {
-    /// The byte at which the error is, from 0.
+    /// The byte offset of the error.
     pub at: usize,
     /// What is allowed there.
     pub allowed: &'static str,
 }
 
-/// What is allowed instead of other quotes.
-const STRAIGHT: &str = "write straight double quotes, as \"session\"";
+/// The advice for single or typographic quotes.
+const USE_STRAIGHT_QUOTES: &str = "write straight double quotes, as \"session\"";
 /// How deep arrays and objects may be nested.
 const DEPTH_MAX: u32 = 4;
 /// How many values a text may have. The longest `version_order` fits.
@@ -72,49 +72,51 @@ const EXPONENT_MAX: i32 = 1_000_000;
 pub fn parse(text: &str) -> Result<Json, Malformed> {
     let mut reader = Reader {
         text,
-        at: 0,
+        offset: 0,
         values: 0,
     };
     let json = reader.value(0)?;
-    reader.space();
-    if reader.at < text.len() {
-        return reader.refuse("nothing after the end of the object");
+    reader.skip_space();
+    if reader.offset < text.len() {
+        return reader.error("nothing after the end of the object");
     }
     Ok(json)
 }
 
+/// A recursive-descent parser.
 struct Reader<'a> {
     text: &'a str,
-    at: usize,
+    offset: usize,
     /// How many values have been read.
     values: usize,
 }
 
 impl Reader<'_> {
-    fn refuse<T>(&self, allowed: &'static str) -> Result<T, Malformed> {
+    fn error<T>(&self, allowed: &'static str) -> Result<T, Malformed> {
         Err(Malformed {
-            at: self.at,
+            at: self.offset,
             allowed,
         })
     }
 
     fn peek(&self) -> Option<u8> {
-        self.text.as_bytes().get(self.at).copied()
+        self.text.as_bytes().get(self.offset).copied()
     }
 
-    fn take(&mut self, byte: u8) -> bool {
-        let is_there = self.peek() == Some(byte);
-        self.at += usize::from(is_there);
-        is_there
+    /// Consumes `byte` if it comes next, and returns whether it did.
+    fn eat(&mut self, byte: u8) -> bool {
+        let is_next = self.peek() == Some(byte);
+        self.offset += usize::from(is_next);
+        is_next
     }
 
     /// Skips spaces, also those that other programs put into a text, such as no-break spaces.
-    fn space(&mut self) {
+    fn skip_space(&mut self) {
         loop {
             match self.peek() {
-                Some(b' ' | b'\t' | b'\r' | b'\n') => self.at += 1,
-                Some(0x80..) => match self.text[self.at..].chars().next() {
-                    Some(next) if is_blank(next) => self.at += next.len_utf8(),
+                Some(b' ' | b'\t' | b'\r' | b'\n') => self.offset += 1,
+                Some(0x80..) => match self.text[self.offset..].chars().next() {
+                    Some(next) if is_blank(next) => self.offset += next.len_utf8(),
                     _ => return,
                 },
                 _ => return,
@@ -122,140 +124,140 @@ impl Reader<'_> {
         }
     }
 
-    fn word(&mut self, word: &str, scalar: Scalar) -> Result<Json, Malformed> {
-        if !self.text[self.at..].starts_with(word) {
-            return self.refuse("a JSON value");
+    fn keyword(&mut self, word: &str, scalar: Scalar) -> Result<Json, Malformed> {
+        if !self.text[self.offset..].starts_with(word) {
+            return self.error("a JSON value");
         }
-        self.at += word.len();
+        self.offset += word.len();
         Ok(Json::Scalar(scalar))
     }
 
     fn value(&mut self, depth: u32) -> Result<Json, Malformed> {
-        self.space();
+        self.skip_space();
         self.values += 1;
         match self.peek() {
-            _ if self.values > VALUES_MAX => self.refuse("at most 2,100,000 values in one object"),
-            Some(b'n') => self.word("null", Scalar::Null),
-            Some(b't') => self.word("true", Scalar::Bool(true)),
-            Some(b'f') => self.word("false", Scalar::Bool(false)),
+            _ if self.values > VALUES_MAX => self.error("at most 2,100,000 values in one object"),
+            Some(b'n') => self.keyword("null", Scalar::Null),
+            Some(b't') => self.keyword("true", Scalar::Bool(true)),
+            Some(b'f') => self.keyword("false", Scalar::Bool(false)),
             Some(b'"') => Ok(Json::Scalar(Scalar::Text(self.string()?))),
             Some(b'-' | b'0'..=b'9') => Ok(Json::Scalar(Scalar::Number(self.number()?))),
             Some(b'[' | b'{') if depth == DEPTH_MAX => {
-                self.refuse("arrays and objects at most 4 deep")
+                self.error("arrays and objects at most 4 deep")
             }
             Some(b'[') => self.list(depth + 1),
             Some(b'{') => self.object(depth + 1),
-            _ if self.is_odd_quote() => self.refuse(STRAIGHT),
-            _ => self.refuse("a JSON value"),
+            _ if self.is_odd_quote() => self.error(USE_STRAIGHT_QUOTES),
+            _ => self.error("a JSON value"),
         }
     }
 
     /// Whether the next character is a quote, but not one of JSON.
     fn is_odd_quote(&self) -> bool {
-        self.text[self.at..].starts_with(['\'', '“', '”', '„', '‘', '’', '«', '»'])
+        self.text[self.offset..].starts_with(['\'', '“', '”', '„', '‘', '’', '«', '»'])
     }
 
     fn list(&mut self, depth: u32) -> Result<Json, Malformed> {
-        self.at += 1;
+        self.offset += 1;
         let mut items = Vec::new();
         loop {
-            self.space();
+            self.skip_space();
             // A comma after the last item is allowed.
-            if self.take(b']') {
+            if self.eat(b']') {
                 return Ok(Json::List(items));
             }
             items.push(self.value(depth)?);
-            self.space();
-            if !self.take(b',') && self.peek() != Some(b']') {
-                return self.refuse("a comma or ]");
+            self.skip_space();
+            if !self.eat(b',') && self.peek() != Some(b']') {
+                return self.error("a comma or ]");
             }
         }
     }
 
     fn object(&mut self, depth: u32) -> Result<Json, Malformed> {
-        self.at += 1;
-        let first = self.at;
+        self.offset += 1;
+        let first = self.offset;
         let mut fields = Fields::new();
         loop {
-            self.space();
-            if self.take(b'}') {
-                return match twice(&fields) {
+            self.skip_space();
+            if self.eat(b'}') {
+                return match duplicate_field(&fields) {
                     None => Ok(Json::Object(fields)),
-                    Some(place) => Err(Malformed {
-                        at: self.begin_of(place, first, depth)?,
+                    Some(index) => Err(Malformed {
+                        at: self.field_offset(index, first, depth)?,
                         allowed: "each field once",
                     }),
                 };
             }
             if self.is_odd_quote() {
-                return self.refuse(STRAIGHT);
+                return self.error(USE_STRAIGHT_QUOTES);
             }
             if self.peek() != Some(b'"') {
-                return self.refuse("the name of a field, in quotes");
+                return self.error("the name of a field, in quotes");
             }
             let name = self.name()?;
-            self.space();
-            if !self.take(b':') {
-                return self.refuse("a colon");
+            self.skip_space();
+            if !self.eat(b':') {
+                return self.error("a colon");
             }
             let value = self.value(depth)?;
             fields.push((name, value));
-            self.space();
-            if !self.take(b',') && self.peek() != Some(b'}') {
-                return self.refuse("a comma or }");
+            self.skip_space();
+            if !self.eat(b',') && self.peek() != Some(b'}') {
+                return self.error("a comma or }");
             }
         }
     }
 
-    /// Where a field of an object begins. `first` is the place after the opening brace. The object has been read before, so
+    /// Where a field of an object begins. `first` is the offset after the opening brace. The object has been read before, so
     /// nothing in it is wrong.
-    fn begin_of(&mut self, place: usize, first: usize, depth: u32) -> Result<usize, Malformed> {
-        self.at = first;
-        for _ in 0..place {
-            self.space();
+    fn field_offset(&mut self, index: usize, first: usize, depth: u32) -> Result<usize, Malformed> {
+        self.offset = first;
+        for _ in 0..index {
+            self.skip_space();
             self.name()?;
-            self.space();
-            self.take(b':');
+            self.skip_space();
+            self.eat(b':');
             self.value(depth)?;
-            self.space();
-            self.take(b',');
+            self.skip_space();
+            self.eat(b',');
         }
-        self.space();
-        Ok(self.at)
+        self.skip_space();
+        Ok(self.offset)
     }
 
     fn name(&mut self) -> Result<Cow<'static, str>, Malformed> {
-        let rest = &self.text[self.at + 1..];
-        let is_it = |name: &&&str| {
+        let rest = &self.text[self.offset + 1..];
+        let is_next = |name: &&&str| {
             let after = rest.strip_prefix(**name);
             after.is_some_and(|after| after.starts_with('"'))
         };
-        let Some(known) = NAMES.iter().find(is_it) else {
+        let Some(known) = COMMON_FIELD_NAMES.iter().find(is_next) else {
             return self.string().map(Cow::Owned);
         };
-        self.at += known.len() + 2;
+        self.offset += known.len() + 2;
         Ok(Cow::Borrowed(known))
     }
 
     fn string(&mut self) -> Result<String, Malformed> {
-        self.at += 1;
+        self.offset += 1;
         let mut string = String::new();
         loop {
-            let begin = self.at;
+            let begin = self.offset;
             while !matches!(self.peek(), None | Some(b'"' | b'\\' | 0..0x20)) {
-                self.at += 1;
+                self.offset += 1;
             }
-            string.push_str(&self.text[begin..self.at]);
+            string.push_str(&self.text[begin..self.offset]);
             match self.peek() {
                 Some(b'"') => {
-                    self.at += 1;
+                    self.offset += 1;
                     return Ok(string);
                 }
                 Some(b'\\') => {
-                    self.at += 1;
+                    self.offset += 1;
                     string.push(self.escaped()?);
                 }
-                _ => return self.refuse("a string without control characters, and its end"),
+                _ => return self.error("a string without control characters, and its end"),
             }
         }
     }
@@ -269,18 +271,18 @@ impl Reader<'_> {
             Some(b'r') => '\r',
             Some(b't') => '\t',
             Some(b'u') => return self.unicode(),
-            _ => return self.refuse("an escape of JSON"),
+            _ => return self.error("an escape of JSON"),
         };
-        self.at += 1;
+        self.offset += 1;
         Ok(character)
     }
 
     fn unicode(&mut self) -> Result<char, Malformed> {
-        let begin = self.at;
-        let first = self.unit()?;
+        let begin = self.offset;
+        let first = self.code_unit()?;
         let mut code = first;
-        if (0xd800..0xdc00).contains(&first) && self.take(b'\\') {
-            let second = self.unit()?;
+        if (0xd800..0xdc00).contains(&first) && self.eat(b'\\') {
+            let second = self.code_unit()?;
             if (0xdc00..0xe000).contains(&second) {
                 code = 0x1_0000 + ((first - 0xd800) << 10) + (second - 0xdc00);
             }
@@ -291,47 +293,47 @@ impl Reader<'_> {
         })
     }
 
-    fn unit(&mut self) -> Result<u32, Malformed> {
-        let digits = self.text.get(self.at + 1..self.at + 5);
+    fn code_unit(&mut self) -> Result<u32, Malformed> {
+        let digits = self.text.get(self.offset + 1..self.offset + 5);
         match digits {
             Some(digits)
                 if self.peek() == Some(b'u') && digits.bytes().all(|b| b.is_ascii_hexdigit()) =>
             {
-                self.at += 5;
+                self.offset += 5;
                 Ok(u32::from_str_radix(digits, 16).unwrap_or(0))
             }
-            _ => self.refuse("u and four hexadecimal digits"),
+            _ => self.error("u and four hexadecimal digits"),
         }
     }
 
     fn digits(&mut self) -> Result<Range<usize>, Malformed> {
-        let begin = self.at;
+        let begin = self.offset;
         while matches!(self.peek(), Some(b'0'..=b'9')) {
-            self.at += 1;
+            self.offset += 1;
         }
-        if begin == self.at {
-            return self.refuse("a digit");
+        if begin == self.offset {
+            return self.error("a digit");
         }
-        Ok(begin..self.at)
+        Ok(begin..self.offset)
     }
 
     fn number(&mut self) -> Result<Decimal, Malformed> {
-        let begin = self.at;
-        let negative = self.take(b'-');
+        let begin = self.offset;
+        let negative = self.eat(b'-');
         let whole = self.digits()?;
         if whole.len() > 1 && self.text[whole.clone()].starts_with('0') {
-            self.at = begin;
-            return self.refuse("a number without leading zeros");
+            self.offset = begin;
+            return self.error("a number without leading zeros");
         }
         let mut fraction = 0..0;
-        if self.take(b'.') {
+        if self.eat(b'.') {
             fraction = self.digits()?;
         }
         let mut power = 0;
-        if self.take(b'e') || self.take(b'E') {
-            let is_below = match self.peek() {
+        if self.eat(b'e') || self.eat(b'E') {
+            let is_negative_power = match self.peek() {
                 Some(sign @ (b'-' | b'+')) => {
-                    self.at += 1;
+                    self.offset += 1;
                     sign == b'-'
                 }
                 _ => false,
@@ -339,29 +341,30 @@ impl Reader<'_> {
             let size = self.digits()?;
             let size = self.text[size].parse::<i32>().ok();
             let Some(size) = size.filter(|size| *size <= EXPONENT_MAX) else {
-                return self.refuse("an exponent from -1000000 to 1000000");
+                return self.error("an exponent from -1000000 to 1000000");
             };
-            power = if is_below { -size } else { size };
+            power = if is_negative_power { -size } else { size };
         }
         let (whole, fraction) = (&self.text[whole], &self.text[fraction]);
-        Ok(Decimal::of(negative, whole, fraction, power))
+        Ok(Decimal::new(negative, whole, fraction, power))
     }
 }
 
-/// The place of a field whose name an earlier one has too.
-fn twice(fields: &Fields) -> Option<usize> {
+/// The index of a field whose name an earlier one has too.
+fn duplicate_field(fields: &Fields) -> Option<usize> {
     if fields.len() <= 16 {
-        let mut places = 0..fields.len();
-        return places.find(|place| {
-            let mut before = fields[..*place].iter();
-            before.any(|(name, _)| *name == fields[*place].0)
+        let mut indices = 0..fields.len();
+        return indices.find(|index| {
+            let mut before = fields[..*index].iter();
+            before.any(|(name, _)| *name == fields[*index].0)
         });
     }
     let names = fields.iter().enumerate();
-    let mut names: Vec<(&str, usize)> = names.map(|(place, (name, _))| (&**name, place)).collect();
+    let mut names: Vec<(&str, usize)> = names.map(|(index, (name, _))| (&**name, index)).collect();
     names.sort_unstable();
-    let same = names.windows(2).find(|pair| pair[0].0 == pair[1].0);
-    same.map(|pair| pair[1].1)
+    names
+        .array_windows()
+        .find_map(|[(a, _), (b, index)]| (a == b).then_some(*index))
 }
 
 impl fmt::Display for Scalar {

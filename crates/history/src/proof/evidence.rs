@@ -1,4 +1,4 @@
-//! The few operations that prove a violation.
+//! Shrinks a violation to the few operations that prove it.
 //!
 //! A part of a history proves something about the whole only if it is *closed*: for each operation that saw a value,
 //! it has all writes that may have written it. Then an order that explains the whole also explains the part. So if no
@@ -11,14 +11,14 @@ use crate::{Action, Operation, ValueId};
 /// How many steps the whole search for evidence may take.
 pub(crate) const STEPS: u64 = 30_000_000;
 /// How many of these steps one attempt may take.
-pub(crate) const STEPS_EACH: u64 = 2_000_000;
+pub(crate) const STEPS_PER_ATTEMPT: u64 = 2_000_000;
 
 /// If a proof has at most this many operations, the search tries to leave out each one.
 const TRIED_MAX: usize = 200;
 
-/// Which writes an operation may have seen.
+/// An index of the writes, which closes a part of a history: it adds the writes that the part may have seen.
 pub(crate) struct Closure {
-    /// By key and value, the operations that may have written it.
+    /// The key, value and index of each operation that may have written, sorted.
     writers: Vec<(u32, ValueId, usize)>,
     /// If real time counts, a write that was certainly overwritten before a read began isn't what it saw.
     real_time: bool,
@@ -26,58 +26,58 @@ pub(crate) struct Closure {
 
 impl Closure {
     /// For the operations on one key, in real time.
-    pub(crate) fn of_register(operations: &[Operation]) -> Self {
-        Self::of(operations, true)
+    pub(crate) fn with_real_time(operations: &[Operation]) -> Self {
+        Self::new(operations, true)
     }
 
     /// For operations on all keys, without real time.
-    pub(crate) fn of_sessions(operations: &[Operation]) -> Self {
-        Self::of(operations, false)
+    pub(crate) fn without_real_time(operations: &[Operation]) -> Self {
+        Self::new(operations, false)
     }
 
-    fn of(operations: &[Operation], real_time: bool) -> Self {
+    fn new(operations: &[Operation], real_time: bool) -> Self {
         let written = operations
             .iter()
             .enumerate()
-            .filter_map(|(place, operation)| Some((operation.key.0, operation.wrote()?, place)));
+            .filter_map(|(index, operation)| Some((operation.key.0, operation.wrote()?, index)));
         let mut writers: Vec<_> = written.collect();
         writers.sort_unstable();
         Self { writers, real_time }
     }
 
-    /// Whether an operation, together with everything that it may have seen, has at most `most` operations.
-    pub(crate) fn is_few(&self, operations: &[Operation], one: usize, most: usize) -> bool {
-        self.close_upto(operations, &[one], most).len() <= most
+    /// Whether an operation, together with everything that it may have seen, has at most `max` operations.
+    pub(crate) fn is_few(&self, operations: &[Operation], index: usize, max: usize) -> bool {
+        self.close_up_to(operations, &[index], max).len() <= max
     }
 
-    /// These operations and everything that they may have seen, in order.
-    fn close(&self, operations: &[Operation], some: &[usize]) -> Vec<usize> {
-        self.close_upto(operations, some, usize::MAX)
+    /// Returns the sorted indices of `subset` and everything that it may have seen.
+    fn close(&self, operations: &[Operation], subset: &[usize]) -> Vec<usize> {
+        self.close_up_to(operations, subset, usize::MAX)
     }
 
-    /// The same, but it may return only a part if there are more than `most`.
-    fn close_upto(&self, operations: &[Operation], some: &[usize], most: usize) -> Vec<usize> {
-        let mut is_in = vec![false; operations.len()];
-        let mut open: Vec<usize> = Vec::new();
-        for place in some {
-            if !std::mem::replace(&mut is_in[*place], true) {
-                open.push(*place);
+    /// Like [`Self::close`], but may stop early once there are more than `max`.
+    fn close_up_to(&self, operations: &[Operation], subset: &[usize], max: usize) -> Vec<usize> {
+        let mut is_included = vec![false; operations.len()];
+        let mut stack: Vec<usize> = Vec::new();
+        for index in subset {
+            if !std::mem::replace(&mut is_included[*index], true) {
+                stack.push(*index);
             }
         }
-        let overwritings = self.overwritings(operations, &open);
-        let mut count = open.len();
-        while let Some(place) = open.pop()
-            && count <= most
+        let overwritings = self.overwritings(operations, &stack);
+        let mut count = stack.len();
+        while let Some(index) = stack.pop()
+            && count <= max
         {
-            let reader = &operations[place];
-            let mut add = |of: &[(u32, ValueId, usize)], but: Option<ValueId>| {
-                for (_, value, writer) in of {
-                    if Some(*value) != but
-                        && !is_in[*writer]
+            let reader = &operations[index];
+            let mut add = |writers: &[(u32, ValueId, usize)], excluded: Option<ValueId>| {
+                for (_, value, writer) in writers {
+                    if Some(*value) != excluded
+                        && !is_included[*writer]
                         && self.may_see(reader, &operations[*writer], &overwritings)
                     {
-                        is_in[*writer] = true;
-                        open.push(*writer);
+                        is_included[*writer] = true;
+                        stack.push(*writer);
                         count += 1;
                     }
                 }
@@ -85,34 +85,37 @@ impl Closure {
             match reader.action {
                 Action::Write(_) => {}
                 Action::Read(value) | Action::Swap(value, _) => {
-                    add(self.of_value(reader.key.0, value), None);
+                    add(self.writers_of_value(reader.key.0, value), None);
                 }
-                Action::NoSwap(value) => add(self.of_key(reader.key.0), Some(value)),
+                Action::NoSwap(value) => add(self.writers_of_key(reader.key.0), Some(value)),
             }
         }
         (0..operations.len())
-            .filter(|place| is_in[*place])
+            .filter(|index| is_included[*index])
             .collect()
     }
 
-    fn of_key(&self, key: u32) -> &[(u32, ValueId, usize)] {
+    fn writers_of_key(&self, key: u32) -> &[(u32, ValueId, usize)] {
         let from = self.writers.partition_point(|(other, ..)| *other < key);
         let to = self.writers.partition_point(|(other, ..)| *other <= key);
         &self.writers[from..to]
     }
 
-    fn of_value(&self, key: u32, value: ValueId) -> &[(u32, ValueId, usize)] {
-        let place = |writer: &(u32, ValueId, usize)| (writer.0, writer.1);
-        let from = self.writers.partition_point(|w| place(w) < (key, value));
-        let to = self.writers.partition_point(|w| place(w) <= (key, value));
+    fn writers_of_value(&self, key: u32, value: ValueId) -> &[(u32, ValueId, usize)] {
+        let from = self
+            .writers
+            .partition_point(|&(k, v, _)| (k, v) < (key, value));
+        let to = self
+            .writers
+            .partition_point(|&(k, v, _)| (k, v) <= (key, value));
         &self.writers[from..to]
     }
 
     /// For each write among these that returned: when it returned, and the latest beginning of the writes that had
     /// returned by then.
-    fn overwritings(&self, operations: &[Operation], some: &[usize]) -> Vec<(u32, u32)> {
-        let of_some = some.iter().map(|place| &operations[*place]);
-        let ended = of_some.filter(|operation| operation.wrote().is_some());
+    fn overwritings(&self, operations: &[Operation], subset: &[usize]) -> Vec<(u32, u32)> {
+        let selected = subset.iter().map(|index| &operations[*index]);
+        let ended = selected.filter(|operation| operation.wrote().is_some());
         let mut ended: Vec<(u32, u32)> = ended
             .filter_map(|operation| Some((operation.ends?, operation.begins)))
             .collect();
@@ -133,7 +136,7 @@ impl Closure {
             return false;
         }
         let before = overwritings.partition_point(|(ends, _)| *ends < reader.begins);
-        let latest = before.checked_sub(1).map(|place| overwritings[place].1);
+        let latest = before.checked_sub(1).map(|index| overwritings[index].1);
         match (writer.ends, latest) {
             (Some(ends), Some(latest)) => ends >= latest,
             _ => true,
@@ -152,19 +155,19 @@ pub(crate) fn smallest(
     proves: &mut dyn FnMut(&[Operation]) -> Option<bool>,
 ) -> Vec<Operation> {
     let is_spent = Cell::new(false);
-    let mut proves = |some: &[Operation]| {
-        let proof = if is_spent.get() { None } else { proves(some) };
+    let mut proves = |subset: &[Operation]| {
+        let proof = if is_spent.get() { None } else { proves(subset) };
         is_spent.set(proof.is_none());
         proof == Some(true)
     };
-    let mut closed_proves = |some: &[usize]| -> Option<Vec<usize>> {
-        let closed = closure.close(operations, some);
-        proves(&picked(operations, &closed)).then_some(closed)
+    let mut closed_proves = |subset: &[usize]| -> Option<Vec<usize>> {
+        let closed = closure.close(operations, subset);
+        proves(&select(operations, &closed)).then_some(closed)
     };
-    // More operations never weaken a proof. So in the shortest beginning of `order` that proves it, the last
+    // More operations never weaken a proof. So in the shortest prefix of `order` that proves it, the last
     // operation is needed.
     let mut needed: Vec<usize> = Vec::new();
-    let mut upto = order.len();
+    let mut end = order.len();
     let mut best = None;
     // Without a budget nothing is a proof any more, and the search would go through all operations one by one.
     while !is_spent.get() {
@@ -173,17 +176,17 @@ pub(crate) fn smallest(
             break;
         }
         let mut attempt = |length: usize| -> bool {
-            let some = [&needed, &order[..length]].concat();
-            let closed = closed_proves(&some);
+            let subset = [&needed, &order[..length]].concat();
+            let closed = closed_proves(&subset);
             let is_proof = closed.is_some();
             best = closed.or(best.take());
             is_proof
         };
         let (mut too_few, mut enough) = (0, 1);
-        while enough < upto && !attempt(enough) {
+        while enough < end && !attempt(enough) {
             (too_few, enough) = (enough, enough * 2);
         }
-        enough = enough.min(upto);
+        enough = enough.min(end);
         while enough - too_few > 1 {
             let middle = usize::midpoint(too_few, enough);
             if attempt(middle) {
@@ -196,26 +199,30 @@ pub(crate) fn smallest(
             break;
         }
         needed.push(order[enough - 1]);
-        upto = enough - 1;
+        end = enough - 1;
     }
     let Some(mut kept) = best else {
         // The budget was too small even to check all of them.
-        return picked(operations, &closure.close(operations, order));
+        return select(operations, &closure.close(operations, order));
     };
     if kept.len() <= TRIED_MAX {
-        for place in kept.clone() {
-            let without: Vec<usize> = kept.iter().copied().filter(|k| *k != place).collect();
+        for index in kept.clone() {
+            let without: Vec<usize> = kept
+                .iter()
+                .copied()
+                .filter(|other| *other != index)
+                .collect();
             let closed = closure.close(operations, &without);
-            if closed.len() < kept.len() && proves(&picked(operations, &closed)) {
+            if closed.len() < kept.len() && proves(&select(operations, &closed)) {
                 kept = closed;
             }
         }
     }
-    picked(operations, &kept)
+    select(operations, &kept)
 }
 
-fn picked(operations: &[Operation], places: &[usize]) -> Vec<Operation> {
-    places.iter().map(|place| operations[*place]).collect()
+fn select(operations: &[Operation], indices: &[usize]) -> Vec<Operation> {
+    indices.iter().map(|index| operations[*index]).collect()
 }
 
 /// The lines of these operations, in order.
@@ -227,30 +234,30 @@ pub(crate) fn lines(operations: &[Operation]) -> Vec<u32> {
     lines
 }
 
-/// The lines of a small part of the operations that proves a violation without real time. `some` are known to be
+/// The lines of a small part of the operations that proves a violation without real time. `subset` are known to be
 /// enough, or nearly enough.
-pub(crate) fn of_sessions(
+pub(crate) fn minimal_lines(
     operations: &[Operation],
-    some: &[Operation],
+    subset: &[Operation],
     proves: &mut dyn FnMut(&[Operation]) -> Option<bool>,
 ) -> Vec<u32> {
-    let known = lines(some);
-    let is_known = |place: &usize| known.binary_search(&operations[*place].line).is_ok();
+    let known = lines(subset);
+    let is_known = |index: &usize| known.binary_search(&operations[*index].line).is_ok();
     let (mut order, others): (Vec<usize>, Vec<usize>) =
-        (0..operations.len()).partition(|place| is_known(place));
+        (0..operations.len()).partition(|index| is_known(index));
     order.extend(others);
-    let closure = Closure::of_sessions(operations);
+    let closure = Closure::without_real_time(operations);
     lines(&smallest(operations, &order, &closure, proves))
 }
 
-/// The same if it is only known near which operation the violation is.
-pub(crate) fn near(
+/// Like [`minimal_lines`], if it is only known that the violation is near the operation at `index`.
+pub(crate) fn minimal_lines_near(
     operations: &[Operation],
-    place: usize,
+    index: usize,
     proves: &mut dyn FnMut(&[Operation]) -> Option<bool>,
 ) -> Vec<u32> {
     let mut order: Vec<usize> = (0..operations.len()).collect();
-    order.sort_by_key(|other| other.abs_diff(place));
-    let closure = Closure::of_sessions(operations);
+    order.sort_by_key(|other| other.abs_diff(index));
+    let closure = Closure::without_real_time(operations);
     lines(&smallest(operations, &order, &closure, proves))
 }

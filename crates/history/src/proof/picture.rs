@@ -1,4 +1,4 @@
-//! Some operations as bars over time, a lane for each session.
+//! Lays out operations as bars over time, with a lane for each session.
 //!
 //! Between two neighbouring times of these operations there is always one column, however much time that was. This is
 //! enough, because a verdict depends only on which bars overlap.
@@ -24,7 +24,7 @@ pub struct Picture {
 pub struct Bar {
     /// The line of the file.
     pub line: u32,
-    /// Its session, by its place in [`Picture::lanes`].
+    /// The operation's session, by its index in [`Picture::lanes`].
     pub lane: usize,
     /// The column in which it begins.
     pub from: usize,
@@ -48,18 +48,19 @@ pub fn short_picture(history: &History, lines: &[u32], chars: usize) -> Picture 
         .collect();
     // Operations that a session did within one moment are drawn side by side. So a moment may take several
     // columns.
-    let done_by_then = |place: usize| {
-        let operation = chosen[place];
+    let done_by_then = |index: usize| {
+        let operation = chosen[index];
         let is_done = |other: &&&Operation| {
             other.session == operation.session
                 && other.begins == operation.begins
                 && other.ends == Some(other.begins)
         };
-        chosen[..place].iter().filter(is_done).count()
+        chosen[..index].iter().filter(is_done).count()
     };
+    // Each moment, with a number of columns that it needs.
     let mut times: Vec<(u32, usize)> = Vec::new();
-    for (place, operation) in chosen.iter().enumerate() {
-        times.push((operation.begins, done_by_then(place) + 1));
+    for (index, operation) in chosen.iter().enumerate() {
+        times.push((operation.begins, done_by_then(index) + 1));
         times.extend(operation.ends.map(|ends| (ends, 1)));
     }
     times.sort_unstable();
@@ -68,12 +69,12 @@ pub fn short_picture(history: &History, lines: &[u32], chars: usize) -> Picture 
         let before = times
             .iter()
             .zip(times.iter().skip(1).chain([&(u32::MAX, 0)]));
-        let before = before.filter(|((one, _), (next, _))| *one < time && one < next);
+        let before = before.filter(|((moment, _), (next, _))| *moment < time && moment < next);
         before.map(|((_, width), _)| width).sum()
     };
     let mut sessions = Vec::new();
     let mut bars = Vec::new();
-    for (place, operation) in chosen.iter().enumerate() {
+    for (index, operation) in chosen.iter().enumerate() {
         let found = sessions
             .iter()
             .position(|other| *other == operation.session);
@@ -81,14 +82,14 @@ pub fn short_picture(history: &History, lines: &[u32], chars: usize) -> Picture 
             sessions.push(operation.session);
             sessions.len() - 1
         });
-        let from = column(operation.begins) + done_by_then(place);
+        let from = column(operation.begins) + done_by_then(index);
         bars.push(Bar {
             line: operation.line,
             lane,
             from,
             // An operation that returned at once must still be visible.
             to: operation.ends.map(|ends| column(ends).max(from + 1)),
-            words: words(history, operation, chars),
+            words: label(history, operation, chars),
         });
     }
     let lanes = sessions
@@ -102,7 +103,7 @@ pub fn short_picture(history: &History, lines: &[u32], chars: usize) -> Picture 
     }
 }
 
-fn words(history: &History, operation: &Operation, chars: usize) -> String {
+fn label(history: &History, operation: &Operation, chars: usize) -> String {
     let (pieces, values): (&[&str], Vec<ValueId>) = match operation.action {
         Action::Write(new) if history.is_append(operation) => (&["", " += "], vec![new]),
         Action::Write(new) => (&["", " = "], vec![new]),

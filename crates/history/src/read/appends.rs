@@ -1,32 +1,23 @@
-//! Which keys hold texts and which hold lists, in a file with appends.
+//! Decides which keys hold texts and which hold lists in a file with appends, and normalizes the lists.
 
+use super::builder::{HistoryBuilder, RawAction};
+use super::error::{ParseError, error_at};
 use super::form::Kind;
-use super::{File, ParseError, RawAction, error_at};
+use super::record::list_as_text;
 use crate::json::{self, Json, Scalar};
 
-/// A list as the text that stands for it; `None` if it has more than plain values.
-pub(super) fn list(items: &[Json]) -> Option<Scalar> {
-    let item = |item: &Json| match item {
-        Json::Scalar(Scalar::Text(text)) => Some(json::text(text)),
-        Json::Scalar(other) => Some(other.to_string()),
-        Json::List(_) | Json::Object(_) => None,
-    };
-    let items: Vec<String> = items.iter().map(item).collect::<Option<_>>()?;
-    Some(Scalar::Text(format!("[{}]", items.join(","))))
-}
-
-/// The same for a text that has a list, as the cell of a table may.
+/// The normalized form of a list that is written in a text, as the cell of a table may have it.
 fn list_in(value: &Scalar) -> Option<Scalar> {
     match value {
         Scalar::Text(text) if text.starts_with('[') => match json::parse(text) {
-            Ok(Json::List(items)) => list(&items),
+            Ok(Json::List(items)) => list_as_text(&items),
             _ => None,
         },
         _ => None,
     }
 }
 
-impl File {
+impl HistoryBuilder {
     /// Finds the kind of each key, and writes all lists in one way.
     pub(super) fn settle_appends(&mut self) -> Result<(), ParseError> {
         let form = &mut self.unused.form;
@@ -34,32 +25,33 @@ impl File {
             return self.first_list.take().map_or(Ok(()), Err);
         }
         form.appends.sort_unstable();
-        // The line if it has one, the key, the place of the value, and whether it is appended.
-        let first = self
+        // Each use of a value: its line (`None` for an initial value), its key, its index in `values`, and whether it is
+        // appended.
+        let initial = self
             .initial
             .iter()
-            .map(|(key, place)| (None, *key as usize, *place, false));
-        let others = self.operations.iter().filter_map(|raw| match raw.action {
-            RawAction::Write(place) | RawAction::Read(place) => {
+            .map(|(key, index)| (None, *key as usize, *index, false));
+        let in_operations = self.operations.iter().filter_map(|raw| match raw.action {
+            RawAction::Write(index) | RawAction::Read(index) => {
                 let is_append = form.appends.binary_search(&raw.line).is_ok();
-                Some((Some(raw.line), raw.key as usize, place, is_append))
+                Some((Some(raw.line), raw.key as usize, index, is_append))
             }
             RawAction::Swap(..) | RawAction::NoSwap(_) => None,
         });
-        let values: Vec<_> = first.chain(others).collect();
+        let values: Vec<_> = initial.chain(in_operations).collect();
         let mut kinds = vec![Kind::Register; self.keys.len()];
         // A text may get its brackets from appends.
         let mut has_brackets = vec![false; kinds.len()];
-        for (_, key, place, _) in values.iter().filter(|(.., is_append)| *is_append) {
+        for (_, key, index, _) in values.iter().filter(|(.., is_append)| *is_append) {
             kinds[*key] = Kind::Text;
             has_brackets[*key] |=
-                matches!(&self.values[*place], Scalar::Text(text) if text.starts_with('['));
+                matches!(&self.values[*index], Scalar::Text(text) if text.starts_with('['));
         }
-        for (_, key, place, is_append) in &values {
+        for (_, key, index, is_append) in &values {
             if !is_append
                 && !has_brackets[*key]
                 && kinds[*key] != Kind::List
-                && list_in(&self.values[*place]).is_some()
+                && list_in(&self.values[*index]).is_some()
             {
                 kinds[*key] = Kind::List;
             }
@@ -74,12 +66,12 @@ impl File {
                 ..error_at(0, field, value, allowed)
             }
         };
-        for (line, key, place, is_append) in values {
-            let value = &mut self.values[place];
+        for (line, key, index, is_append) in values {
+            let value = &mut self.values[index];
             let is_empty = *value == Scalar::Null || *value == Scalar::Text(String::new());
             let field = if line.is_some() { "value" } else { "initial" };
-            let settled = match kinds[key] {
-                Kind::List if is_append => list(&[Json::Scalar(value.clone())]),
+            let normalized = match kinds[key] {
+                Kind::List if is_append => list_as_text(&[Json::Scalar(value.clone())]),
                 Kind::List if !is_empty => Some(list_in(value).ok_or_else(|| {
                     refuse(
                         line,
@@ -98,8 +90,8 @@ impl File {
                 }
                 _ => None,
             };
-            if let Some(settled) = settled {
-                *value = settled;
+            if let Some(normalized) = normalized {
+                *value = normalized;
             }
         }
         let is_cas =

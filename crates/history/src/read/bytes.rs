@@ -1,26 +1,26 @@
-//! Bytes that are not UTF-8.
+//! Errors and repairs for files with bytes that are not UTF-8.
 
-use super::{ParseError, error_at};
+use super::error::{ParseError, error_at};
 
 /// What stands for a byte that is not UTF-8.
 pub(super) const NO_TEXT: u8 = 0x7f;
 
-/// The error for a text that is not UTF-8. `at` is the first wrong byte.
-pub(super) fn not_utf_8(bytes: &[u8], at: usize) -> ParseError {
-    wrong_byte(bytes, at, "only UTF-8. Save the file as UTF-8")
+/// The error for a text that is not UTF-8. `offset` is the first wrong byte.
+pub(super) fn not_utf_8(bytes: &[u8], offset: usize) -> ParseError {
+    wrong_byte(bytes, offset, "only UTF-8. Save the file as UTF-8")
 }
 
-/// The error for a text with a zero byte, which is at `at`.
-pub(super) fn two_encodings(bytes: &[u8], at: usize) -> ParseError {
+/// The error for a text with a zero byte, which is at `offset`.
+pub(super) fn two_encodings(bytes: &[u8], offset: usize) -> ParseError {
     let allowed = "only UTF-8, without zero bytes. This part looks like UTF-16, as `>>` of PowerShell adds it. Write all lines in one encoding";
-    wrong_byte(bytes, at, allowed)
+    wrong_byte(bytes, offset, allowed)
 }
 
-fn wrong_byte(bytes: &[u8], at: usize, allowed: &str) -> ParseError {
-    let before = &bytes[..at];
+fn wrong_byte(bytes: &[u8], offset: usize, allowed: &str) -> ParseError {
+    let before = &bytes[..offset];
     let line = before.iter().filter(|byte| **byte == b'\n').count() + 1;
     let begin = before.iter().rposition(|byte| *byte == b'\n');
-    let start = String::from_utf8_lossy(&before[begin.map_or(0, |at| at + 1)..]);
+    let start = String::from_utf8_lossy(&before[begin.map_or(0, |offset| offset + 1)..]);
     let value = format!("character {}", start.chars().count() + 1);
     error_at(line, "the line", value, allowed)
 }

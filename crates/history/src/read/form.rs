@@ -1,4 +1,7 @@
-//! What the form of a file says that an [`Operation`] has no field for.
+//! Facts about a history that depend on its file format, and for which an [`Operation`] has no field.
+//!
+//! The *notation of courses* has a row for each session, as in `P1: W(x)a R(x)b`. There, operations are numbered instead of
+//! lines.
 
 use crate::{History, KeyId, Operation};
 
@@ -13,7 +16,7 @@ pub(crate) struct Form {
     pub(crate) begins_with_zero: bool,
     /// The lines of the writes that append, sorted.
     pub(super) appends: Vec<u32>,
-    /// By key, what kind of value it has, if there are appends.
+    /// For each key, what kind of value it has, if there are appends.
     pub(super) kinds: Vec<Kind>,
 }
 
@@ -22,7 +25,7 @@ pub(crate) struct Form {
 pub(super) enum Kind {
     Register,
     Text,
-    /// Its values are texts that have the lists in JSON. What an append adds is a list of one item.
+    /// The values are texts that have the lists in JSON. What an append adds is a list of one item.
     List,
 }
 
@@ -67,7 +70,8 @@ impl History {
         Some(text.clone())
     }
 
-    /// Whether an operation adds its value to the end of a text or a list. Its action is [`Action::Write`](crate::Action::Write).
+    /// Whether an operation adds its value to the end of a text or a list. The action of an append is
+    /// [`Action::Write`](crate::Action::Write).
     pub(crate) fn is_append(&self, operation: &Operation) -> bool {
         self.unused.form.is_append(operation)
     }
@@ -76,37 +80,37 @@ impl History {
         !self.unused.form.appends.is_empty()
     }
 
-    /// Sentences about lines, in the words that fit the file. What is in quotes stays as it is.
-    pub(crate) fn worded(&self, sentences: &str) -> String {
+    /// Rewrites sentences for the notation of courses: "line 3" becomes the text of operation 3, and any other "line" becomes
+    /// "operation". What is in quotes stays as it is.
+    pub(crate) fn reword_for_courses(&self, sentences: &str) -> String {
         if !self.is_of_a_course() {
             return sentences.to_owned();
         }
         let mut words = sentences
             .split_inclusive(|next: char| !next.is_alphanumeric())
             .peekable();
-        let (mut worded, mut is_quoted) = (String::new(), false);
+        let (mut result, mut is_quoted) = (String::new(), false);
         while let Some(word) = words.next() {
-            let number = words
-                .peek()
-                .filter(|_| !is_quoted && word.eq_ignore_ascii_case("line "));
-            let named = number.and_then(|next| {
+            let precedes_number = !is_quoted && word.eq_ignore_ascii_case("line ");
+            let number = if precedes_number { words.peek() } else { None };
+            let operation_text = number.and_then(|next| {
                 let after = next.trim_start_matches(|next: char| next.is_ascii_digit());
                 Some(format!(
                     "“{}”{after}",
                     self.written(next.strip_suffix(after)?.parse().ok()?)?
                 ))
             });
-            match named {
-                Some(named) => worded += words.next().map_or("", |_| &named),
+            match operation_text {
+                Some(operation_text) => result += words.next().map_or("", |_| &operation_text),
                 None if !is_quoted
                     && ["line", "lines"].contains(&word.trim_end_matches([' ', ',', '.'])) =>
                 {
-                    worded += &word.replace("line", "operation");
+                    result += &word.replace("line", "operation");
                 }
-                None => worded += word,
+                None => result += word,
             }
             is_quoted ^= word.ends_with('"');
         }
-        worded
+        result
     }
 }

@@ -1,13 +1,15 @@
-//! The JSON objects of a file: their [census](super::census), and those that are not one on each line. They may be in an array, or
-//! spread over several lines.
+//! Finds the JSON objects of a file without parsing them: to check the limits (see [`census`](super::census)), and to split a
+//! file whose objects are in an array or spread over several lines.
 
 use text::confusables::is_blank;
 
+use super::builder::is_of_header;
 use super::census::Census;
+use super::error::ParseError;
 use super::scan::{Notation, Scanner, newlines};
-use super::{ParseError, csv, is_of_header};
+use super::{csv, is_comment};
 
-/// Whether a text is of this kind: an array, or an object that continues after its first line.
+/// Whether a text is an array, or an object that continues after its first line.
 pub fn is_spread(text: &str) -> bool {
     let text = text.trim_start();
     let first = text.lines().next().unwrap_or("").trim_end();
@@ -15,48 +17,49 @@ pub fn is_spread(text: &str) -> bool {
 }
 
 /// Refuses a text of objects that exceeds a limit. The count ends at the first thing that is no object.
-pub fn count(text: &str) -> Result<(), ParseError> {
+pub fn check_limits(text: &str) -> Result<(), ParseError> {
     let mut census = Census::default();
     let mut scanner = Scanner::new(text, Notation::Json);
     let (mut line, mut counted, mut is_first) = (1, 0, true);
+    // By position in an object, the last field name seen there and its `meaning`.
     let mut names: Vec<(&str, Option<(usize, u8)>)> = Vec::new();
     loop {
-        let rest = text[scanner.at..]
-            .trim_start_matches(|it| matches!(it, '[' | ']' | ',') || is_blank(it));
-        scanner.at = text.len() - rest.len();
-        if super::is_comment(rest) {
-            scanner.at += rest.find('\n').unwrap_or(rest.len());
+        let rest = text[scanner.offset..]
+            .trim_start_matches(|c| matches!(c, '[' | ']' | ',') || is_blank(c));
+        scanner.offset = text.len() - rest.len();
+        if is_comment(rest) {
+            scanner.offset += rest.find('\n').unwrap_or(rest.len());
             continue;
         }
-        line += newlines(&text[counted..scanner.at]);
-        counted = scanner.at;
+        line += newlines(&text[counted..scanner.offset]);
+        counted = scanner.offset;
         // The session and the key, each with how well the name of its field fits.
         let mut found = [(0, ""); 2];
-        let (mut place, mut is_operation, mut of_header) = (0, false, Ok(()));
+        let (mut index, mut is_operation, mut header_result) = (0, false, Ok(()));
         let object = scanner.fields(|name, value| {
-            let name = bare(name);
+            let name = unquoted(name);
             if is_of_header(name) && value.starts_with('{') {
                 let keys = Scanner::inside(value, Notation::Json).into_iter().flatten();
                 let mut keys = keys.step_by(2);
-                of_header = of_header
+                header_result = header_result
                     .clone()
-                    .and_then(|()| keys.try_for_each(|key| census.key(line, &[bare(key)])));
+                    .and_then(|()| keys.try_for_each(|key| census.key(line, &[unquoted(key)])));
                 return;
             }
             is_operation = true;
             // Most objects have the same fields as the one before.
-            if place < FIELDS_MAX && names.get(place).is_none_or(|(known, _)| *known != name) {
-                names.resize(names.len().max(place + 1), ("", None));
-                names[place] = (name, meaning(name));
+            if index < FIELDS_MAX && names.get(index).is_none_or(|(known, _)| *known != name) {
+                names.resize(names.len().max(index + 1), ("", None));
+                names[index] = (name, meaning(name));
             }
-            if let Some((_, Some((which, fit)))) = names.get(place)
+            if let Some((_, Some((which, fit)))) = names.get(index)
                 && found[*which].0 < *fit
             {
-                found[*which] = (*fit, bare(value));
+                found[*which] = (*fit, unquoted(value));
             }
-            place += 1;
+            index += 1;
         });
-        of_header?;
+        header_result?;
         let Ok(Some(object)) = object else {
             return Ok(());
         };
@@ -80,15 +83,17 @@ fn meaning(name: &str) -> Option<(usize, u8)> {
         "op" | "value" | "from" | "to" | "ok" | "invoke" | "return" => return None,
         _ => csv::column(name)?,
     };
-    let which = ["session", "key"].iter().position(|it| *it == column)?;
+    let which = ["session", "key"].iter().position(|name| *name == column)?;
     Some((
         which,
         1 + u8::from(name.eq_ignore_ascii_case(column)) + u8::from(name == column),
     ))
 }
 
-fn bare(string: &str) -> &str {
-    let inner = string.strip_prefix('"').and_then(|it| it.strip_suffix('"'));
+fn unquoted(string: &str) -> &str {
+    let inner = string
+        .strip_prefix('"')
+        .and_then(|rest| rest.strip_suffix('"'));
     inner.unwrap_or(string)
 }
 
@@ -100,31 +105,32 @@ fn bare(string: &str) -> &str {
 pub fn objects(text: &str) -> Result<Vec<(usize, &str)>, (usize, usize)> {
     let mut objects = Vec::new();
     let (mut line, mut depth, mut begin) = (1, 0_usize, (1, 0));
-    let (mut is_text, mut is_escaped) = (false, false);
-    for (at, next) in text.char_indices() {
+    let (mut is_in_string, mut is_escaped) = (false, false);
+    for (offset, next) in text.char_indices() {
         line += usize::from(next == '\n');
-        if is_text {
-            is_text = next != '"' || is_escaped;
+        if is_in_string {
+            is_in_string = next != '"' || is_escaped;
             is_escaped = next == '\\' && !is_escaped;
             continue;
         }
         match next {
-            '"' if depth > 0 => is_text = true,
+            '"' if depth > 0 => is_in_string = true,
             '{' => {
                 if depth == 0 {
-                    begin = (line, at);
+                    begin = (line, offset);
                 }
                 depth += 1;
             }
             '}' if depth > 0 => {
                 depth -= 1;
                 if depth == 0 {
-                    objects.push((begin.0, &text[begin.1..=at]));
+                    let (first_line, start) = begin;
+                    objects.push((first_line, &text[start..=offset]));
                 }
             }
             '[' | ']' | ',' => {}
             _ if depth > 0 || is_blank(next) => {}
-            _ => return Err((line, at)),
+            _ => return Err((line, offset)),
         }
     }
     match depth {

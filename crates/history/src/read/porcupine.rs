@@ -1,10 +1,11 @@
 //! Recognises the files of the checker Porcupine, and of etcd's robustness tests, which use it.
 //!
-//! They are refused, because only a test's own model in Go says what its inputs and outputs mean. The shapes are those of
+//! Such files are refused, because only a test's own model in Go says what its inputs and outputs mean. The shapes are those of
 //! Porcupine's `model.go` and `visualization.go`, and of etcd's `tests/robustness/report/client.go`.
 
+use super::error::ParseError;
 use super::scan::{Notation, Scanner};
-use super::{ParseError, csv, jepsen};
+use super::{csv, jepsen};
 
 /// How many bytes at the start of a file show its format. A visualization has its script before its data.
 const HEAD_BYTES_MAX: usize = 1 << 20;

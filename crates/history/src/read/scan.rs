@@ -1,11 +1,12 @@
 //! Finds the values in a text of EDN or JSON, without building them.
 //!
-//! It only needs the brackets and quotes of a value to be whole. So a field that does not count may have anything that Clojure
-//! prints, and passing it takes no memory.
+//! The scanner only needs the brackets and quotes of a value to be whole. So a field that does not count may have anything that
+//! Clojure prints, and passing it takes no memory.
 
 use text::confusables::is_blank;
 
-use super::{ParseError, count, error_at};
+use super::error::{ParseError, error_at};
+use super::{chars_before, is_comment};
 use crate::json::quoted;
 
 /// How many tags or other marks may stand before a value.
@@ -18,9 +19,10 @@ pub enum Notation {
     Json,
 }
 
-/// The kinds of bytes: those that end a word, and of these the ones that matter inside brackets.
+/// Flags in [`KINDS`], the table of byte classes: a byte ends a word, or matters inside brackets.
 const ENDS_WORD: u8 = 1;
 const NESTS: u8 = 2;
+/// Bytes from 0xc2 on begin a multi-byte character, which may be a blank.
 const KINDS: [u8; 256] = {
     let mut kinds = [0; 256];
     let mut byte = 0;
@@ -36,23 +38,23 @@ const KINDS: [u8; 256] = {
     kinds
 };
 
-/// A place in a text.
+/// A cursor in a text.
 #[derive(Clone)]
 pub struct Scanner<'a> {
     text: &'a str,
-    /// The byte, from 0.
-    pub at: usize,
+    /// The byte offset.
+    pub offset: usize,
     notation: Notation,
 }
 
-/// What would be allowed at the place where a scanner has stopped.
+/// What would be allowed where a scanner has stopped.
 pub type Expected = &'static str;
 
 impl<'a> Scanner<'a> {
     pub fn new(text: &'a str, notation: Notation) -> Self {
         Scanner {
             text,
-            at: 0,
+            offset: 0,
             notation,
         }
     }
@@ -65,15 +67,15 @@ impl<'a> Scanner<'a> {
     }
 
     pub fn peek(&self) -> Option<u8> {
-        self.text.as_bytes().get(self.at).copied()
+        self.text.as_bytes().get(self.offset).copied()
     }
 
-    /// The error for this place.
+    /// The error for the current offset.
     pub fn error_at(&self, allowed: Expected) -> ParseError {
-        let before = &self.text[..self.at];
-        let begin = before.rfind('\n').map_or(0, |at| at + 1);
-        let character = count(&self.text[begin..], self.at - begin) + 1;
-        let value = match self.text[self.at..].lines().next().unwrap_or("") {
+        let before = &self.text[..self.offset];
+        let begin = before.rfind('\n').map_or(0, |offset| offset + 1);
+        let character = chars_before(&self.text[begin..], self.offset - begin) + 1;
+        let value = match self.text[self.offset..].lines().next().unwrap_or("") {
             "" => "its end".to_owned(),
             rest => quoted(rest),
         };
@@ -83,41 +85,41 @@ impl<'a> Scanner<'a> {
 
     /// Skips spaces, commas, comments, and values after `#_`.
     #[inline]
-    pub fn space(&mut self) -> Result<(), Expected> {
-        self.space_within(0)
+    pub fn skip_space(&mut self) -> Result<(), Expected> {
+        self.skip_space_at_depth(0)
     }
 
     /// The next value, without its tags.
     #[inline]
     pub fn value(&mut self) -> Result<&'a str, Expected> {
-        self.space()?;
-        let begin = self.at;
+        self.skip_space()?;
+        let begin = self.offset;
         // Most values are plain words and strings, with nothing before them.
         match self.peek() {
-            Some(b':' | b'0'..=b'9' | b'a'..=b'z') => self.word(),
-            Some(b'"') => self.string()?,
-            _ => return self.value_within(0),
+            Some(b':' | b'0'..=b'9' | b'a'..=b'z') => self.skip_word(),
+            Some(b'"') => self.skip_string()?,
+            _ => return self.value_at_depth(0),
         }
-        Ok(&self.text[begin..self.at])
+        Ok(&self.text[begin..self.offset])
     }
 
-    /// Reads a map, and gives each name and value to `take`. Returns the whole map; `None` if the next value is no map.
+    /// Reads a map, and calls `on_field` with each name and value. Returns the whole map; `None` if the next value is no map.
     pub fn fields(
         &mut self,
-        mut take: impl FnMut(&'a str, &'a str),
+        mut on_field: impl FnMut(&'a str, &'a str),
     ) -> Result<Option<&'a str>, Expected> {
-        self.marks(0)?;
-        let begin = self.at;
+        self.skip_marks(0)?;
+        let begin = self.offset;
         if self.peek() != Some(b'{') {
             return Ok(None);
         }
-        self.at += 1;
+        self.offset += 1;
         loop {
-            self.space()?;
+            self.skip_space()?;
             match self.peek() {
                 Some(b'}') => {
-                    self.at += 1;
-                    return Ok(Some(&self.text[begin..self.at]));
+                    self.offset += 1;
+                    return Ok(Some(&self.text[begin..self.offset]));
                 }
                 None => return Err("a value, or }"),
                 Some(_) => {}
@@ -125,27 +127,26 @@ impl<'a> Scanner<'a> {
             let name = self.value()?;
             // Clojure prints a keyword with a blank in it as two words. The second is no name.
             if name.starts_with([':', '"']) {
-                take(name, self.value()?);
+                on_field(name, self.value()?);
             }
         }
     }
 
     #[inline]
-    fn space_within(&mut self, marks: u32) -> Result<(), Expected> {
+    fn skip_space_at_depth(&mut self, depth: u32) -> Result<(), Expected> {
         loop {
             match self.peek() {
-                Some(0..=b' ' | b',') => self.at += 1,
-                Some(b':') if self.notation == Notation::Json => self.at += 1,
+                Some(0..=b' ' | b',') => self.offset += 1,
+                Some(b':') if self.notation == Notation::Json => self.offset += 1,
                 Some(b';') => self.skip_line(),
-                Some(b'#') if self.text[self.at..].starts_with("#_") => self.discard(marks)?,
+                Some(b'#') if self.text[self.offset..].starts_with("#_") => self.discard(depth)?,
                 Some(b'#' | b'/')
-                    if self.notation == Notation::Json
-                        && super::is_comment(&self.text[self.at..]) =>
+                    if self.notation == Notation::Json && is_comment(&self.text[self.offset..]) =>
                 {
                     self.skip_line()
                 }
-                Some(0xc2..) => match self.blank() {
-                    Some(length) => self.at += length,
+                Some(0xc2..) => match self.blank_len() {
+                    Some(length) => self.offset += length,
                     None => return Ok(()),
                 },
                 _ => return Ok(()),
@@ -154,101 +155,101 @@ impl<'a> Scanner<'a> {
     }
 
     #[cold]
-    fn discard(&mut self, marks: u32) -> Result<(), Expected> {
-        self.at += 2;
-        self.value_within(marks + 1).map(drop)
+    fn discard(&mut self, depth: u32) -> Result<(), Expected> {
+        self.offset += 2;
+        self.value_at_depth(depth + 1).map(drop)
     }
 
     /// The length of the next character, if it is a blank.
-    fn blank(&self) -> Option<usize> {
-        let next = self.text[self.at..].chars().next();
+    fn blank_len(&self) -> Option<usize> {
+        let next = self.text[self.offset..].chars().next();
         next.filter(|next| is_blank(*next)).map(char::len_utf8)
     }
 
     fn skip_line(&mut self) {
-        let rest = &self.text[self.at..];
-        self.at += rest.find('\n').unwrap_or(rest.len());
+        let rest = &self.text[self.offset..];
+        self.offset += rest.find('\n').unwrap_or(rest.len());
     }
 
     /// Skips what stands before a value: space, tags such as that of a record, and metadata.
     #[inline]
-    fn marks(&mut self, marks: u32) -> Result<(), Expected> {
-        if marks > MARKS_MAX {
+    fn skip_marks(&mut self, depth: u32) -> Result<(), Expected> {
+        if depth > MARKS_MAX {
             return Err("tags and #_ at most 32 deep");
         }
         loop {
-            self.space_within(marks)?;
-            match self.text.as_bytes()[self.at..] {
+            self.skip_space_at_depth(depth)?;
+            match self.text.as_bytes()[self.offset..] {
                 [b'#', b'{' | b'#' | b'\'' | b'<', ..] => return Ok(()),
-                [b'#', ..] => self.word(),
+                [b'#', ..] => self.skip_word(),
                 [b'^', ..] => {
-                    self.at += 1;
-                    self.value_within(marks + 1)?;
+                    self.offset += 1;
+                    self.value_at_depth(depth + 1)?;
                 }
-                [b'@' | b'\'' | b'`' | b'~', b'(' | b'[' | b'{' | b'#', ..] => self.at += 1,
+                [b'@' | b'\'' | b'`' | b'~', b'(' | b'[' | b'{' | b'#', ..] => self.offset += 1,
                 _ => return Ok(()),
             }
         }
     }
 
-    fn value_within(&mut self, marks: u32) -> Result<&'a str, Expected> {
-        self.marks(marks)?;
-        let begin = self.at;
+    fn value_at_depth(&mut self, depth: u32) -> Result<&'a str, Expected> {
+        self.skip_marks(depth)?;
+        let begin = self.offset;
         match self.text.as_bytes()[begin..] {
             [] | [b')' | b']' | b'}', ..] => return Err("a value"),
-            [b'"', ..] => self.string()?,
-            [b'(' | b'[' | b'{', ..] | [b'#', b'{', ..] => self.nested()?,
-            [b'#', b'<', ..] => self.unreadable(),
+            [b'"', ..] => self.skip_string()?,
+            [b'(' | b'[' | b'{', ..] | [b'#', b'{', ..] => self.skip_nested()?,
+            [b'#', b'<', ..] => self.skip_unreadable(),
             [b'\\', ..] => {
-                self.escape();
-                self.word();
+                self.skip_escape();
+                self.skip_word();
             }
-            _ => self.word(),
+            _ => self.skip_word(),
         }
-        Ok(&self.text[begin..self.at])
+        Ok(&self.text[begin..self.offset])
     }
 
     #[inline]
-    fn word(&mut self) {
+    fn skip_word(&mut self) {
         loop {
             self.skip_until(ENDS_WORD);
-            if self.peek().is_none_or(|next| next < 0xc2) || self.blank().is_some() {
+            if self.peek().is_none_or(|next| next < 0xc2) || self.blank_len().is_some() {
                 return;
             }
-            self.at += 1;
+            self.offset += 1;
         }
     }
 
     #[inline]
     fn skip_until(&mut self, kind: u8) {
-        let rest = &self.text.as_bytes()[self.at..];
+        let rest = &self.text.as_bytes()[self.offset..];
         let found = rest
             .iter()
             .position(|byte| KINDS[usize::from(*byte)] & kind != 0);
-        self.at += found.unwrap_or(rest.len());
+        self.offset += found.unwrap_or(rest.len());
     }
 
     /// Skips a backslash and the character after it.
-    fn escape(&mut self) {
-        self.at += 1;
-        self.at += self.text[self.at..]
+    fn skip_escape(&mut self) {
+        self.offset += 1;
+        self.offset += self.text[self.offset..]
             .chars()
             .next()
             .map_or(0, char::len_utf8);
     }
 
     #[inline]
-    fn string(&mut self) -> Result<(), Expected> {
-        self.at += 1;
+    fn skip_string(&mut self) -> Result<(), Expected> {
+        self.offset += 1;
         loop {
-            let rest = &self.text.as_bytes()[self.at..];
+            let rest = &self.text.as_bytes()[self.offset..];
             let found = rest.iter().position(|byte| matches!(byte, b'"' | b'\\'));
-            self.at += found.unwrap_or(rest.len());
+            self.offset += found.unwrap_or(rest.len());
             match self.peek() {
                 None => return Err("a text, and its end"),
-                Some(b'\\') => self.escape(),
+                Some(b'\\') => self.skip_escape(),
                 Some(_) => {
-                    self.at += 1;
+                    self.offset += 1;
                     return Ok(());
                 }
             }
@@ -256,29 +257,29 @@ impl<'a> Scanner<'a> {
     }
 
     /// Skips an object as old versions of Clojure print it: `#<Exception …>`.
-    fn unreadable(&mut self) {
+    fn skip_unreadable(&mut self) {
         let mut depth = 0;
-        let end = self.text.as_bytes()[self.at..].iter().position(|byte| {
+        let end = self.text.as_bytes()[self.offset..].iter().position(|byte| {
             depth += i32::from(*byte == b'<') - i32::from(*byte == b'>');
             *byte == b'>' && depth == 0
         });
-        self.at = end.map_or(self.text.len(), |end| self.at + end + 1);
+        self.offset = end.map_or(self.text.len(), |end| self.offset + end + 1);
     }
 
-    fn nested(&mut self) -> Result<(), Expected> {
+    fn skip_nested(&mut self) -> Result<(), Expected> {
         let mut depth = 0_usize;
         loop {
             self.skip_until(NESTS);
-            match self.text.as_bytes()[self.at..] {
+            match self.text.as_bytes()[self.offset..] {
                 [] => return Err("a value, or a closing bracket"),
-                [b'"', ..] => self.string()?,
-                [b'\\', ..] => self.escape(),
+                [b'"', ..] => self.skip_string()?,
+                [b'\\', ..] => self.skip_escape(),
                 [b';', ..] => self.skip_line(),
-                [b'#', b'<', ..] => self.unreadable(),
-                [b'#', ..] => self.at += 1,
-                [b'(' | b'[' | b'{', ..] => (self.at, depth) = (self.at + 1, depth + 1),
+                [b'#', b'<', ..] => self.skip_unreadable(),
+                [b'#', ..] => self.offset += 1,
+                [b'(' | b'[' | b'{', ..] => (self.offset, depth) = (self.offset + 1, depth + 1),
                 _ => {
-                    (self.at, depth) = (self.at + 1, depth - 1);
+                    (self.offset, depth) = (self.offset + 1, depth - 1);
                     if depth == 0 {
                         return Ok(());
                     }

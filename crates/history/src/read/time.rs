@@ -1,6 +1,6 @@
-//! Times as logs write them: `2026-05-01T12:00:00.25Z`.
+//! Parses timestamps as logs write them (`2026-05-01T12:00:00.25Z`), and warns if a file mixes forms of times.
 //!
-//! A file may write its times in several forms. Then it is not sure that they can be compared.
+//! Times in different forms, such as numbers and dates, may not be comparable.
 
 use crate::json::{self, Decimal, Json, Scalar};
 
@@ -76,8 +76,8 @@ impl Forms {
         kinds.into_iter().chain(zones).chain(self.far_apart())
     }
 
-    /// A sentence if some times may count from 1970, and others are far smaller. The smallest don't count: people give them
-    /// to the writes of initial values.
+    /// A sentence if some times may count from 1970, and others are far smaller. Times with one digit or none before the point
+    /// don't count: people give them to the writes of initial values.
     fn far_apart(&self) -> Option<String> {
         let sizes = self.by_digits.iter().enumerate().skip(2);
         let sizes = sizes.filter_map(|(digits, line)| Some((digits, (*line)?)));
@@ -108,7 +108,7 @@ pub fn date(text: &str) -> Option<Date> {
     let seconds = parts.next();
     let has_seconds = seconds.is_some();
     let seconds = seconds.unwrap_or(Some(0))?;
-    let is_right = (0..10_000).contains(&year)
+    let is_valid = (0..10_000).contains(&year)
         && (1..13).contains(&month)
         && (1..=month_days(year, month)).contains(&day)
         && (0..24).contains(&hours)
@@ -117,7 +117,7 @@ pub fn date(text: &str) -> Option<Date> {
     // Some databases fill up with zeros.
     let fraction = fraction.trim_end_matches('0');
     let is_fraction = fraction.len() <= 9 && fraction.bytes().all(|digit| digit.is_ascii_digit());
-    if !is_right || !is_fraction {
+    if !is_valid || !is_fraction {
         return None;
     }
     let s = days(year, month, day) * 86_400 + hours * 3_600 + minutes * 60 + seconds - offset_s;
@@ -138,10 +138,10 @@ fn offset(time: &str) -> Option<(&str, i64)> {
     if let Some(clock) = time.strip_suffix(['Z', 'z']) {
         return Some((clock, 0));
     }
-    let Some(at) = time.rfind(['+', '-']) else {
+    let Some(sign) = time.rfind(['+', '-']) else {
         return Some((time, 0));
     };
-    let (clock, offset) = time.split_at(at);
+    let (clock, offset) = time.split_at(sign);
     let digits: String = offset.chars().filter(char::is_ascii_digit).collect();
     let (hours, minutes) = match digits.len() {
         2 => (digits.parse::<i64>().ok()?, 0),

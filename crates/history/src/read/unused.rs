@@ -1,4 +1,4 @@
-//! What a file has that doesn't count: fields, and operations that failed.
+//! Records what a file has that is ignored: unknown fields, and operations that failed.
 //!
 //! No list of names can tell which of them matter: `table` may be a part of the key, and `rc` may say that a write has
 //! failed. The author of the file can, so all of them are named beside the verdicts.
@@ -18,7 +18,7 @@ pub struct Unused {
     pub(crate) failed: usize,
     /// Whether answers have lines of their own, as in Jepsen's files. A proof does not name those.
     pub(crate) has_answer_lines: bool,
-    /// It is here because [`History`](crate::History) can get no new field.
+    /// Kept here because [`History`](crate::History) can get no new field.
     pub(crate) form: Form,
 }
 
@@ -35,13 +35,13 @@ impl Unused {
         }
     }
 
-    /// Replaces the names with those of another one.
+    /// Replaces the names with those of `other`.
     pub(super) fn take_names(&mut self, other: Unused) {
         self.names = other.names;
     }
 
-    /// A sentence that names them; `None` if there are none.
-    pub(crate) fn said(&self) -> Option<String> {
+    /// A sentence that names the ignored fields; `None` if there are none.
+    pub(crate) fn sentence(&self) -> Option<String> {
         let names = self.names.iter().take(NAMED_MAX).map(|name| quoted(name));
         let names = names.collect::<Vec<_>>().join(", ");
         match self.names.len() {

@@ -11,7 +11,7 @@ pub struct Assessment<'a> {
 }
 
 impl<'a> Assessment<'a> {
-    /// The promise that it is about.
+    /// The promise that is assessed.
     pub fn promise(&self) -> Consistency {
         self.promise
     }
@@ -35,7 +35,7 @@ impl<'a> Assessment<'a> {
         self.entry().is_some_and(|entry| entry.is_untested)
     }
 
-    /// The lines to show of a proof: the last ten. There it shows that nothing fits.
+    /// The lines to show of a proof: the last ten. The contradiction shows at the end.
     pub fn shown(&self) -> &'a [u32] {
         let lines = self.verdict().lines();
         lines.map_or(&[], |lines| &lines[lines.len().saturating_sub(PROOF_MAX)..])

@@ -14,12 +14,12 @@ pub const PROMISES: &[&str] = &[
     "writes_follow_reads",
 ];
 
-/// These take one of the [`PROMISES`], and give nothing for any other name. In code, prefer [`Report::on`].
+/// These methods take one of the [`PROMISES`], and give nothing for any other name. In code, prefer [`Report::on`].
 impl Report {
     /// The verdicts that were asked for and their names, in the order of the report.
     pub fn verdicts(&self) -> impl Iterator<Item = (&'static str, &Verdict)> {
         self.assessments()
-            .map(|one| (one.promise.name(), one.verdict()))
+            .map(|assessment| (assessment.promise.name(), assessment.verdict()))
     }
 
     /// See [`Assessment::verdict`].
@@ -29,12 +29,14 @@ impl Report {
 
     /// See [`Assessment::is_untested`].
     pub fn is_untested(&self, name: &str) -> bool {
-        self.named(name).is_some_and(|one| one.is_untested())
+        self.named(name)
+            .is_some_and(|assessment| assessment.is_untested())
     }
 
     /// See [`Assessment::shown`].
     pub fn shown(&self, name: &str) -> &[u32] {
-        self.named(name).map_or(&[], |one| one.shown())
+        self.named(name)
+            .map_or(&[], |assessment| assessment.shown())
     }
 
     /// See [`Assessment::reason`].

@@ -23,7 +23,7 @@ pub enum Consistency {
 }
 
 impl Consistency {
-    /// All of them, in the order of a report.
+    /// All models, in the order of a report.
     pub const ALL: &[Consistency] = &[
         Consistency::Linearizable,
         Consistency::Sequential,
@@ -35,17 +35,17 @@ impl Consistency {
         Consistency::WritesFollowReads,
     ];
 
-    /// Its name in reports, such as `read_your_writes`.
+    /// The model's name in reports, such as `read_your_writes`.
     pub fn name(self) -> &'static str {
         super::PROMISES[self as usize]
     }
 
-    /// The one with this name.
+    /// The model with this name.
     pub fn named(name: &str) -> Option<Consistency> {
-        Self::ALL.iter().copied().find(|one| one.name() == name)
+        Self::ALL.iter().copied().find(|model| model.name() == name)
     }
 
-    /// Whether it is one of Terry's four. The others ask for an order of all operations.
+    /// Whether this is one of the four session guarantees of Terry et al. The others ask for an order of all operations.
     pub(super) fn is_session_guarantee(self) -> bool {
         self as usize >= Consistency::ReadYourWrites as usize
     }

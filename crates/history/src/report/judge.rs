@@ -1,18 +1,18 @@
-//! From the results of the searches to the verdict on each promise.
+//! [`Judge`] turns the results of the searches into a verdict, a proof and notes for each promise. Everything is computed lazily.
 
 use std::sync::OnceLock;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
-use super::fewer::fewer_lines;
 use super::notes::Unwritten;
-use super::said::{self, ProofText};
+use super::proof_text::{self, ProofText};
 use super::searches::{Results, Searches};
+use super::shorten::fewer_lines;
 use super::{Budget, Consistency, Entry, Report, Verdict};
 use crate::check::linearizable::PROOF_MAX;
 use crate::check::sessions::{self, Context, Guarantee};
 use crate::check::touching::overlapping;
 use crate::check::{causal, sequential};
-use crate::proof::minimize::Shorter;
+use crate::proof::minimize::ShortProof;
 use crate::{Action, History, Operation, Steps};
 
 /// The search for a session that went back in the store's own order gets the budget divided by this.
@@ -27,7 +27,7 @@ const GUARANTEES: [Guarantee; 4] = [
 ];
 
 /// A proof with fewer lines if there is one, and whether every line of the proof is known to be needed.
-type Shortened = (Option<Shorter>, bool);
+type Shortened = (Option<ShortProof>, bool);
 
 /// Judges a history, and does only the work that the wanted verdicts need. Threads can share it: the verdicts stay the same.
 ///
@@ -41,9 +41,9 @@ type Shortened = (Option<Shorter>, bool);
 /// ```
 pub struct Judge<'a> {
     /// The history as its file has it.
-    given: &'a History,
-    /// The same with the order of its primary, if it has one.
-    of_primary: Option<History>,
+    original: &'a History,
+    /// The history with the version order of its primary, if it has one.
+    with_primary_order: Option<History>,
     budget: Budget,
     asked: Vec<Consistency>,
     /// Whether a session overlaps with itself.
@@ -51,7 +51,7 @@ pub struct Judge<'a> {
     /// Whether any operation has seen something. Any order explains writes that nobody read.
     has_answers: bool,
     results: Results,
-    by_causes: OnceLock<Verdict>,
+    plain_convergence: OnceLock<Verdict>,
     guarantees: [OnceLock<Option<Verdict>>; 4],
     causal_proof: OnceLock<Shortened>,
     convergent_proof: OnceLock<Shortened>,
@@ -65,14 +65,14 @@ impl<'a> Judge<'a> {
     /// A judge of all promises. Each gets the whole budget.
     pub fn new(history: &'a History, budget: Budget) -> Self {
         Judge {
-            given: history,
-            of_primary: None,
+            original: history,
+            with_primary_order: None,
             budget,
             asked: Consistency::ALL.to_vec(),
             overlaps: overlapping(&history.operations).is_some(),
-            has_answers: history.operations.iter().any(Operation::is_answer),
+            has_answers: history.operations.iter().any(Operation::is_observation),
             results: Results::default(),
-            by_causes: OnceLock::new(),
+            plain_convergence: OnceLock::new(),
             guarantees: Default::default(),
             causal_proof: OnceLock::new(),
             convergent_proof: OnceLock::new(),
@@ -85,11 +85,11 @@ impl<'a> Judge<'a> {
     /// tells nothing.
     #[must_use]
     pub fn with_one_primary(self, has_one_primary: bool) -> Self {
-        let tells = has_one_primary && self.given.has_times();
+        let is_usable = has_one_primary && self.original.has_times();
         Judge {
-            of_primary: tells.then(|| self.given.clone().of_one_primary()),
+            with_primary_order: is_usable.then(|| self.original.clone().of_one_primary()),
             asked: self.asked,
-            ..Judge::new(self.given, self.budget)
+            ..Judge::new(self.original, self.budget)
         }
     }
 
@@ -105,14 +105,14 @@ impl<'a> Judge<'a> {
         &self.asked
     }
 
-    /// The verdicts on all of them.
+    /// The verdicts on all promises that are asked for.
     pub fn report(&self) -> Report {
         self.report_on(&self.asked)
     }
 
-    /// A part of that report. With it, a program can show each verdict as soon as it is known.
+    /// The part of the report on these promises. With it, a program can show each verdict as soon as it is known.
     pub fn report_on(&self, promises: &[Consistency]) -> Report {
-        Report::of(|promise| promises.contains(&promise).then(|| self.entry(promise)))
+        Report::from_fn(|promise| promises.contains(&promise).then(|| self.entry(promise)))
     }
 
     /// Does work that a report will probably need. Call it on other threads. Nobody has to wait until it returns.
@@ -122,7 +122,7 @@ impl<'a> Judge<'a> {
         let later = self
             .asked
             .iter()
-            .filter(|it| **it as usize > Consistency::Sequential as usize);
+            .filter(|promise| **promise as usize > Consistency::Sequential as usize);
         while let Some(promise) = later
             .clone()
             .nth(self.begun.fetch_add(1, Ordering::Relaxed))
@@ -136,16 +136,16 @@ impl<'a> Judge<'a> {
     }
 
     pub(super) fn history(&self) -> &History {
-        self.of_primary.as_ref().unwrap_or(self.given)
+        self.with_primary_order.as_ref().unwrap_or(self.original)
     }
 
     pub(super) fn has_one_primary(&self) -> bool {
-        self.of_primary.is_some()
+        self.with_primary_order.is_some()
     }
 
     /// Whether the store's own order of the writes is known for any key, or may follow from the times.
     pub(super) fn knows_an_order(&self) -> bool {
-        self.has_one_primary() || self.given.version_order.iter().any(Option::is_some)
+        self.has_one_primary() || self.original.version_order.iter().any(Option::is_some)
     }
 
     pub(super) fn searches(&self) -> Searches<'_> {
@@ -166,10 +166,14 @@ impl<'a> Judge<'a> {
         };
         let found = is_tested.then(|| self.verdict(promise)).flatten();
         let is_untested = found.is_none();
-        let (verdict, said) = found.unwrap_or((Verdict::Unknown, None));
+        let (verdict, explanation) = found.unwrap_or((Verdict::Unknown, None));
         let order = match (promise, &verdict) {
-            (Consistency::Linearizable, Verdict::Yes) => Some(searches.timed().order.clone()),
-            (Consistency::Sequential, Verdict::Yes) => Some(searches.ordered().order.clone()),
+            (Consistency::Linearizable, Verdict::Yes) => {
+                Some(searches.linearizable_search().order.clone())
+            }
+            (Consistency::Sequential, Verdict::Yes) => {
+                Some(searches.sequential_search().order.clone())
+            }
             _ => None,
         };
         let named = order.iter().chain(verdict.lines()).flatten();
@@ -177,8 +181,10 @@ impl<'a> Judge<'a> {
             promise,
             is_untested,
             reason: (verdict == Verdict::Unknown).then(|| self.reason(promise, is_untested)),
-            initial: said.as_ref().and_then(|said| said.initial.clone()),
-            note: self.note(promise, &verdict, said),
+            initial: explanation
+                .as_ref()
+                .and_then(|explanation| explanation.initial.clone()),
+            note: self.note(promise, &verdict, explanation),
             written: named
                 .filter_map(|number| history.written(*number))
                 .collect(),
@@ -190,9 +196,9 @@ impl<'a> Judge<'a> {
     /// A verdict, and what there is to say about its proof; `None` if nothing tests the promise.
     fn verdict(&self, promise: Consistency) -> Option<(Verdict, Option<ProofText>)> {
         let (history, searches) = (self.history(), self.searches());
-        let with_length = |verdict: Verdict, said: Option<ProofText>| {
-            let said = said.or_else(|| said::long(verdict.lines()?));
-            (verdict, said)
+        let with_length = |verdict: Verdict, explanation: Option<ProofText>| {
+            let explanation = explanation.or_else(|| proof_text::long(verdict.lines()?));
+            (verdict, explanation)
         };
         Some(match promise {
             // No times can make a history linearizable that is not sequential.
@@ -200,26 +206,26 @@ impl<'a> Judge<'a> {
                 return self.verdict(Consistency::Sequential);
             }
             Consistency::Linearizable => {
-                let proof = searches.timed().proof.as_ref();
+                let proof = searches.linearizable_search().proof.as_ref();
                 match (
                     self.linearizable(),
-                    proof.and_then(|proof| said::linearizable(history, proof)),
+                    proof.and_then(|proof| proof_text::linearizable(history, proof)),
                 ) {
                     (Verdict::No(lines), None) if history.is_of_a_course() && proof.is_some() => {
                         with_length(Verdict::No(with_overwritten(history, lines)), None)
                     }
-                    (verdict, said) => with_length(verdict.clone(), said),
+                    (verdict, explanation) => with_length(verdict.clone(), explanation),
                 }
             }
             Consistency::Sequential if history.has_appends() => {
                 with_length(searches.sequential().clone(), None)
             }
             Consistency::Sequential => {
-                let (verdict, said) =
+                let (verdict, explanation) =
                     self.shortened(searches.sequential(), &self.sequential_proof());
                 (
                     verdict,
-                    said::surplus(history, searches.sequential()).or(said),
+                    proof_text::surplus(history, searches.sequential()).or(explanation),
                 )
             }
             Consistency::Causal => self.shortened(searches.causal(), self.causal_proof()),
@@ -227,7 +233,7 @@ impl<'a> Judge<'a> {
                 self.shortened(self.convergent(), self.convergent_proof())
             }
             _ => match self.guarantee(promise as usize - Consistency::ReadYourWrites as usize)? {
-                Verdict::Unknown if self.is_explained_in_any_time() => (Verdict::Yes, None),
+                Verdict::Unknown if self.is_explained_sequentially() => (Verdict::Yes, None),
                 verdict => with_length(verdict.clone(), None),
             },
         })
@@ -235,7 +241,7 @@ impl<'a> Judge<'a> {
 
     fn linearizable(&self) -> &Verdict {
         let searches = self.searches();
-        match &searches.timed().verdict {
+        match &searches.linearizable_search().verdict {
             Verdict::Unknown if !self.overlaps && searches.sequential().lines().is_some() => {
                 searches.sequential()
             }
@@ -244,46 +250,51 @@ impl<'a> Judge<'a> {
     }
 
     /// Whether one order explains everything, and so keeps all session guarantees.
-    fn is_explained_in_any_time(&self) -> bool {
+    fn is_explained_sequentially(&self) -> bool {
         !self.overlaps
             && !self.has_one_primary()
-            && self.searches().ordered().verdict == Verdict::Yes
+            && self.searches().sequential_search().verdict == Verdict::Yes
     }
 
-    /// Whether the history converges, before the session guarantees are heard.
-    fn by_causes(&self) -> &Verdict {
-        self.by_causes.get_or_init(|| {
+    /// Whether the history converges, without regard to the session guarantees.
+    fn plain_convergence(&self) -> &Verdict {
+        self.plain_convergence.get_or_init(|| {
             let (history, convergent) = (self.history(), self.searches().convergent());
             let may_go_back = convergent.lines().is_none() && !history.has_appends();
             let steps = self.budget.steps / WENT_BACK_DIVISOR;
-            let back = may_go_back.then(|| sequential::went_back(history, &mut Steps::new(steps)));
-            back.flatten()
+            let went_back =
+                may_go_back.then(|| sequential::went_back(history, &mut Steps::new(steps)));
+            went_back
+                .flatten()
                 .map_or_else(|| convergent.clone(), Verdict::No)
         })
     }
 
-    /// By the store's own order, a session that went back did not see everything that had happened before.
+    /// The verdict on causal convergence. By the store's own order, a session that went back did not see everything that had
+    /// happened before.
     pub(super) fn convergent(&self) -> &Verdict {
-        let by_causes = self.by_causes();
-        if by_causes.lines().is_some() || !self.knows_an_order() {
-            return by_causes;
+        let plain_convergence = self.plain_convergence();
+        if plain_convergence.lines().is_some() || !self.knows_an_order() {
+            return plain_convergence;
         }
         let broken = if self.has_one_primary() {
-            self.own().find(|own| own.lines().is_some())
+            self.guarantee_verdicts()
+                .find(|verdict| verdict.lines().is_some())
         } else {
-            self.own()
+            // Only read your writes and monotonic reads.
+            self.guarantee_verdicts()
                 .take(2)
-                .find(|own| is_by_given_order(self.given, own))
+                .find(|verdict| is_by_given_order(self.original, verdict))
         };
-        broken.unwrap_or(by_causes)
+        broken.unwrap_or(plain_convergence)
     }
 
     /// The verdicts on the session guarantees.
-    fn own(&self) -> impl Iterator<Item = &Verdict> {
+    fn guarantee_verdicts(&self) -> impl Iterator<Item = &Verdict> {
         (0..GUARANTEES.len()).map(|number| self.guarantee(number).unwrap_or(&Verdict::Unknown))
     }
 
-    /// `None` if nothing tests the guarantee.
+    /// The verdict on one of the [`GUARANTEES`]; `None` if nothing tests it.
     fn guarantee(&self, number: usize) -> Option<&Verdict> {
         let verdict =
             self.guarantees[number].get_or_init(|| self.judge_guarantee(GUARANTEES[number]));
@@ -291,35 +302,35 @@ impl<'a> Judge<'a> {
     }
 
     fn judge_guarantee(&self, guarantee: Guarantee) -> Option<Verdict> {
-        let (given, searches) = (self.given, self.searches());
+        let (original, searches) = (self.original, self.searches());
         let steps = || Steps::new(self.budget.steps);
         let has_one_primary = self.has_one_primary();
         let by_some_order = if has_one_primary {
-            &searches.timed().verdict
+            &searches.linearizable_search().verdict
         } else {
-            &searches.ordered().verdict
+            &searches.sequential_search().verdict
         };
         let context = Context {
             has_one_primary,
             is_explained: *by_some_order == Verdict::Yes
                 && !self.overlaps
-                && given.version_order.iter().all(Option::is_none),
+                && original.version_order.iter().all(Option::is_none),
             converges: !has_one_primary
-                && given.keys.len() > 1
-                && *self.by_causes() == Verdict::Yes,
+                && original.keys.len() > 1
+                && *self.plain_convergence() == Verdict::Yes,
         };
-        if given.has_appends() && !context.is_explained {
+        if original.has_appends() && !context.is_explained {
             return Some(Verdict::Unknown);
         }
-        let explained = if given.has_appends() || self.is_explained_in_any_time() {
-            vec![true; given.keys.len()]
+        let explained = if original.has_appends() || self.is_explained_sequentially() {
+            vec![true; original.keys.len()]
         } else {
-            searches.timed().explained.clone()
+            searches.linearizable_search().explained.clone()
         };
-        let verdict = sessions::judge(given, guarantee, &explained, &mut steps());
-        let verdict = sessions::complete(given, guarantee, verdict, context, &mut steps());
+        let verdict = sessions::judge(original, guarantee, &explained, &mut steps());
+        let verdict = sessions::complete(original, guarantee, verdict, context, &mut steps());
         if !has_one_primary
-            || given.has_appends()
+            || original.has_appends()
             || !matches!(verdict, None | Some(Verdict::Unknown))
         {
             return verdict;
@@ -332,9 +343,13 @@ impl<'a> Judge<'a> {
     }
 
     /// If a session guarantee is broken, its proof may do for a causal promise too, with fewer lines.
-    fn by_guarantees(&self, verdict: &Verdict, is_no: super::fewer::IsNo) -> Shortened {
-        let own: Vec<&Verdict> = self
-            .own()
+    fn shorten_causal_proof(
+        &self,
+        verdict: &Verdict,
+        is_violated: super::shorten::IsViolated,
+    ) -> Shortened {
+        let guarantees: Vec<&Verdict> = self
+            .guarantee_verdicts()
             .take(if is_long(verdict) {
                 GUARANTEES.len()
             } else {
@@ -344,20 +359,21 @@ impl<'a> Judge<'a> {
         fewer_lines(
             self.history(),
             verdict,
-            &own,
-            is_no,
-            sequential::without_causes,
+            &guarantees,
+            is_violated,
+            sequential::causal_cycle,
         )
     }
 
     fn causal_proof(&self) -> &Shortened {
-        self.causal_proof
-            .get_or_init(|| self.by_guarantees(self.searches().causal(), causal::is_no_memory))
+        self.causal_proof.get_or_init(|| {
+            self.shorten_causal_proof(self.searches().causal(), causal::violates_memory)
+        })
     }
 
     fn convergent_proof(&self) -> &Shortened {
         self.convergent_proof
-            .get_or_init(|| self.by_guarantees(self.convergent(), causal::is_no))
+            .get_or_init(|| self.shorten_causal_proof(self.convergent(), causal::is_violated))
     }
 
     fn sequential_proof(&self) -> Shortened {
@@ -365,7 +381,7 @@ impl<'a> Judge<'a> {
         let is_short = |(shorter, _): &&Shortened| {
             shorter
                 .as_ref()
-                .is_some_and(|it| it.lines.len() <= PROOF_MAX)
+                .is_some_and(|proof| proof.lines.len() <= PROOF_MAX)
         };
         let same = is_long(verdict).then(|| {
             let convergent = (verdict == self.convergent()).then(|| self.convergent_proof());
@@ -379,8 +395,8 @@ impl<'a> Judge<'a> {
                 self.history(),
                 verdict,
                 &[],
-                sequential::is_no,
-                sequential::without_order,
+                sequential::is_violated,
+                sequential::violating_operations,
             )
         })
     }
@@ -389,39 +405,39 @@ impl<'a> Judge<'a> {
     fn shortened(
         &self,
         verdict: &Verdict,
-        (shorter, is_least): &Shortened,
+        (shorter, is_minimal): &Shortened,
     ) -> (Verdict, Option<ProofText>) {
         let history = self.history();
         let verdict = shorter
             .as_ref()
-            .map_or_else(|| verdict.clone(), |it| Verdict::No(it.lines.clone()));
+            .map_or_else(|| verdict.clone(), |proof| Verdict::No(proof.lines.clone()));
         let found = shorter
             .as_ref()
-            .and_then(|shorter| said::found(history, shorter));
-        let all = [found, said::many(history, &verdict, *is_least)];
+            .and_then(|shorter| proof_text::shortened(history, shorter));
+        let all = [found, proof_text::why_long(history, &verdict, *is_minimal)];
         (verdict, all.into_iter().flatten().reduce(ProofText::and))
     }
 }
 
-/// A proof, with the overwritten writes that its reads returned. It holds without them, but a student looks for them.
+/// Adds to a proof the overwritten writes that its reads returned. The proof holds without them, but a student looks for them.
 fn with_overwritten(history: &History, lines: &[u32]) -> Vec<u32> {
     let proof = || {
         history
             .operations
             .iter()
-            .filter(|one| lines.contains(&one.line))
+            .filter(|op| lines.contains(&op.line))
     };
     let overwritten = proof()
         .take(PROOF_MAX.saturating_sub(lines.len()))
         .filter_map(|read| {
             let seen = read.saw()?;
             let mut writes = history.operations.iter().rev();
-            let write = writes.find(|one| {
-                (one.key, one.action) == (read.key, Action::Write(seen))
-                    && one.ends.is_some_and(|ends| ends < read.begins)
+            let write = writes.find(|op| {
+                (op.key, op.action) == (read.key, Action::Write(seen))
+                    && op.ends.is_some_and(|ends| ends < read.begins)
             })?;
             proof()
-                .all(|one| (one.key, one.wrote()) != (read.key, Some(seen)))
+                .all(|op| (op.key, op.wrote()) != (read.key, Some(seen)))
                 .then_some(write.line)
         });
     let mut all: Vec<u32> = lines.iter().copied().chain(overwritten).collect();

@@ -1,4 +1,4 @@
-//! The verdicts.
+//! The report on a history: a verdict for each promise, and its output as text and JSON.
 
 use std::fmt;
 
@@ -8,11 +8,11 @@ use crate::json::text;
 mod assessment;
 mod by_name;
 mod consistency;
-mod fewer;
 mod judge;
 mod notes;
-mod said;
+mod proof_text;
 mod searches;
+mod shorten;
 
 pub use assessment::Assessment;
 pub use by_name::PROMISES;
@@ -22,9 +22,9 @@ pub use judge::Judge;
 /// The verdict on one promise.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Verdict {
-    /// It is kept.
+    /// The promise is kept.
     Yes,
-    /// It is broken. These lines of the file prove it, in order.
+    /// The promise is broken. These lines of the file prove it, in order.
     No(Vec<u32>),
     /// The history doesn't show it, or nothing in the history tests it, or the budget was too small.
     /// [`Assessment::reason`] says which.
@@ -94,8 +94,8 @@ pub fn judge_one_primary(history: &History, budget: Budget) -> Report {
 }
 
 impl Report {
-    /// `judged` gives nothing for a promise that was not asked for.
-    fn of(judged: impl Fn(Consistency) -> Option<(Verdict, Entry)>) -> Self {
+    /// Builds a report. `judged` returns `None` for a promise that was not asked for.
+    fn from_fn(judged: impl Fn(Consistency) -> Option<(Verdict, Entry)>) -> Self {
         let mut entries = Vec::new();
         let mut verdict = |promise| {
             judged(promise).map_or(Verdict::Unknown, |(verdict, entry)| {
@@ -116,7 +116,7 @@ impl Report {
         }
     }
 
-    /// What it says about one promise.
+    /// What the report says about one promise.
     pub fn on(&self, promise: Consistency) -> Assessment<'_> {
         Assessment {
             report: self,
@@ -124,7 +124,7 @@ impl Report {
         }
     }
 
-    /// What it says about each promise that was asked for, in the order of [`Consistency::ALL`].
+    /// What the report says about each promise that was asked for, in the order of [`Consistency::ALL`].
     pub fn assessments(&self) -> impl Iterator<Item = Assessment<'_>> {
         self.entries.iter().map(|entry| self.on(entry.promise))
     }
@@ -135,30 +135,34 @@ impl Report {
     /// the notation of courses, `written` has the operations that these numbers stand for.
     pub fn to_json(&self) -> String {
         let mut json = String::from("{");
-        for (place, one) in self.assessments().enumerate() {
-            let (name, verdict) = (one.promise.name(), one.verdict());
-            if place > 0 {
+        for (index, assessment) in self.assessments().enumerate() {
+            let (name, verdict) = (assessment.promise.name(), assessment.verdict());
+            if index > 0 {
                 json.push(',');
             }
             json += &["\"", name, "\":{\"verdict\":\"", verdict.word(), "\""].concat();
             if let Verdict::No(lines) = verdict {
                 json += &[",\"operations\":[", &joined(lines, ","), "]"].concat();
             }
-            if let Some(order) = one.order() {
+            if let Some(order) = assessment.order() {
                 json += &[",\"order\":[", &joined(order, ","), "]"].concat();
             }
-            if let Some(entry) = one.entry().filter(|entry| !entry.written.is_empty()) {
-                let written: Vec<String> = entry.written.iter().map(|it| text(it)).collect();
+            if let Some(entry) = assessment.entry().filter(|entry| !entry.written.is_empty()) {
+                let written: Vec<String> = entry
+                    .written
+                    .iter()
+                    .map(|operation| text(operation))
+                    .collect();
                 json += &[",\"written\":[", &written.join(","), "]"].concat();
             }
-            if let Some(initial) = one.initial() {
+            if let Some(initial) = assessment.initial() {
                 json += &[",\"initial\":", initial].concat();
             }
             // The reasons have no characters that JSON has to escape.
-            if let Some(reason) = one.reason() {
+            if let Some(reason) = assessment.reason() {
                 json += &[",\"reason\":\"", reason, "\""].concat();
             }
-            if let Some(note) = one.note() {
+            if let Some(note) = assessment.note() {
                 json += &[",\"note\":", &text(&note)].concat();
             }
             json.push('}');
@@ -172,9 +176,11 @@ impl Report {
 impl FromIterator<Report> for Report {
     fn from_iter<I: IntoIterator<Item = Report>>(parts: I) -> Self {
         let parts: Vec<Report> = parts.into_iter().collect();
-        Report::of(|promise| {
+        Report::from_fn(|promise| {
             let mut each = parts.iter().map(|part| part.on(promise));
-            each.find_map(|one| Some((one.verdict().clone(), one.entry()?.clone())))
+            each.find_map(|assessment| {
+                Some((assessment.verdict().clone(), assessment.entry()?.clone()))
+            })
         })
     }
 }

@@ -1,6 +1,6 @@
-//! Why a promise is unknown, and what may explain a verdict.
+//! The sentences of a report that say why a promise is unknown, and what may explain a verdict.
 
-use super::said::{self, ProofText};
+use super::proof_text::{self, ProofText};
 use super::{Consistency, Judge, Verdict};
 use crate::check::linearizable::PROOF_MAX;
 use crate::check::sessions::rereads;
@@ -61,12 +61,12 @@ impl Judge<'_> {
         }
     }
 
-    /// What may explain a verdict. `said` is about its proof.
+    /// What may explain a verdict. `about_proof` is about its proof.
     pub(super) fn note(
         &self,
         promise: Consistency,
         verdict: &Verdict,
-        said: Option<ProofText>,
+        about_proof: Option<ProofText>,
     ) -> Option<String> {
         let history = self.history();
         let Verdict::No(lines) = verdict else {
@@ -74,15 +74,19 @@ impl Judge<'_> {
             return is_by_an_order.then(|| self.other_order()).flatten();
         };
         let unwritten = self.unwritten.get_or_init(|| unwritten(history));
-        let is_in_proof = |one: &&Unwritten| lines.binary_search(&one.operation.line).is_ok();
+        let is_in_proof = |read: &&Unwritten| lines.binary_search(&read.operation.line).is_ok();
         let (too_early, never): (Vec<&Unwritten>, _) =
-            (unwritten.iter().filter(is_in_proof)).partition(|one| one.is_written_later);
-        let hint = too_early.first().filter(|_| never.is_empty());
-        let hint = hint.map(|one| said::written_later(&one.operation));
+            (unwritten.iter().filter(is_in_proof)).partition(|read| read.is_written_later);
+        let hint = if never.is_empty() {
+            too_early.first()
+        } else {
+            None
+        };
+        let hint = hint.map(|read| proof_text::written_later(&read.operation));
         let explanation = (never
             .first()
-            .map(|one| said::unwritten(history, &one.operation)))
-        .or(said.map(|said| said.sentences))
+            .map(|read| proof_text::unwritten(history, &read.operation)))
+        .or(about_proof.map(|about_proof| about_proof.sentences))
         .or_else(|| match promise {
             Consistency::Linearizable => None,
             _ if promise.is_session_guarantee() => self.own_orders(),
@@ -90,21 +94,21 @@ impl Judge<'_> {
         });
         let shown = &lines[lines.len().saturating_sub(PROOF_MAX)..];
         let is_in_time = promise == Consistency::Linearizable;
-        let returned =
-            (history.unused.has_answer_lines).then(|| said::returned(history, shown, is_in_time));
+        let returned = (history.unused.has_answer_lines)
+            .then(|| proof_text::returned(history, shown, is_in_time));
         let all: Vec<String> = [explanation, hint, returned.flatten()]
             .into_iter()
             .flatten()
             .collect();
-        (!all.is_empty()).then(|| history.worded(&all.join(" ")))
+        (!all.is_empty()).then(|| history.reword_for_courses(&all.join(" ")))
     }
 
-    /// For a kept promise, if the store's own order breaks `causal_convergent`.
+    /// A note for a kept promise, if the store's own order breaks `causal_convergent`.
     fn other_order(&self) -> Option<String> {
         let is_other = self.knows_an_order()
             && !self.overlaps
             && self.asked().contains(&Consistency::CausalConvergent)
-            && self.searches().ordered().verdict == Verdict::Yes
+            && self.searches().sequential_search().verdict == Verdict::Yes
             && self.convergent().lines().is_some();
         let own = if self.has_one_primary() {
             "that of the primary"
@@ -114,19 +118,28 @@ impl Judge<'_> {
         is_other.then(|| format!("The order that explains what was returned is not {own}. By that one, a session read something older than what it knew."))
     }
 
-    /// For a broken session guarantee, if `causal` is kept.
+    /// A note for a broken session guarantee, if `causal` is kept.
     fn own_orders(&self) -> Option<String> {
         let is_causal = self.asked().contains(&Consistency::Causal)
-            && self.history().operations.iter().any(Operation::is_answer)
+            && self
+                .history()
+                .operations
+                .iter()
+                .any(Operation::is_observation)
             && *self.searches().causal() == Verdict::Yes;
         is_causal.then(|| "This promise takes one order of the writes for all sessions. Causal lets each session have an order of its own.".to_owned())
     }
 }
 
-/// For a proof in which a session overlaps with itself.
+/// A note for a proof in which a session overlaps with itself.
 fn overlap(history: &History, lines: &[u32]) -> Option<String> {
-    let is_in = |operation: &&Operation| lines.binary_search(&operation.line).is_ok();
-    let proof: Vec<Operation> = history.operations.iter().filter(is_in).copied().collect();
+    let is_included = |operation: &&Operation| lines.binary_search(&operation.line).is_ok();
+    let proof: Vec<Operation> = history
+        .operations
+        .iter()
+        .filter(is_included)
+        .copied()
+        .collect();
     let (first, second) = overlapping(&proof)?;
     Some(format!(
         "Line {} was invoked before line {} of the same session had returned. This verdict still takes a session's operations in the order of invoke. Linearizable lets those that overlap take effect in either order. If the session is a pool of connections, give each connection a session of its own.",
@@ -142,10 +155,10 @@ pub(super) struct Unwritten {
     is_written_later: bool,
 }
 
-/// All of them, by their lines.
+/// Finds all such operations, sorted by line.
 fn unwritten(history: &History) -> Vec<Unwritten> {
     // A swap that writes what it found brings no new value.
-    let is_new = |one: &&Operation| one.wrote().is_some() && one.wrote() != one.saw();
+    let is_new = |op: &&Operation| op.wrote().is_some() && op.wrote() != op.saw();
     let mut writes: Vec<&Operation> = history.operations.iter().filter(is_new).collect();
     writes.sort_unstable_by_key(|write| (write.key, write.wrote(), write.begins));
     let unwritten = |operation: &Operation| {
@@ -153,19 +166,20 @@ fn unwritten(history: &History) -> Vec<Unwritten> {
         if history.initial[key.0 as usize] == seen || history.unused.form.grows(key) {
             return None;
         }
-        let first = writes.partition_point(|it| (it.key, it.wrote()) < (key, Some(seen)));
-        let count = writes[first..].partition_point(|it| (it.key, it.wrote()) == (key, Some(seen)));
-        let same = &writes[first..first + count];
+        let first = writes.partition_point(|write| (write.key, write.wrote()) < (key, Some(seen)));
+        let count = writes[first..]
+            .partition_point(|write| (write.key, write.wrote()) == (key, Some(seen)));
+        let of_value = &writes[first..first + count];
         // Without times, only the order within a session is known.
         let is_elsewhere = |write: &&Operation| write.session != operation.session;
-        let has_begun = same.first().is_some_and(|write| write.begins <= ends)
-            || (!history.has_times() && same.iter().any(is_elsewhere));
+        let has_begun = of_value.first().is_some_and(|write| write.begins <= ends)
+            || (!history.has_times() && of_value.iter().any(is_elsewhere));
         (!has_begun).then_some(Unwritten {
             operation: *operation,
-            is_written_later: !same.is_empty(),
+            is_written_later: !of_value.is_empty(),
         })
     };
     let mut all: Vec<Unwritten> = history.operations.iter().filter_map(unwritten).collect();
-    all.sort_unstable_by_key(|one| one.operation.line);
+    all.sort_unstable_by_key(|read| read.operation.line);
     all
 }

@@ -1,4 +1,5 @@
-//! The searches for the four promises about orders. Each runs at most once, and only if somebody needs its result.
+//! Schedules the searches for linearizability, sequential consistency and the two causal promises. Each runs at most once, and
+//! only if its result is needed.
 //!
 //! Whatever is linearizable is sequential, and whatever is sequential is causal in both senses. So cheap answers come first.
 
@@ -8,11 +9,11 @@ use std::sync::OnceLock;
 use crate::check::causal::{self, Model};
 use crate::check::linearizable::{self, Linearizable};
 use crate::check::touching::overlapping;
-use crate::check::{Decided, appends, sequential, transactions};
+use crate::check::{Decision, appends, sequential, transactions};
 use crate::{Budget, History, Steps, Verdict};
 
 /// With more operations than this, the searches may run out of steps before a proof is short.
-const LONG: usize = 2_000;
+const LONG_HISTORY: usize = 2_000;
 
 // Each search has steps of its own: the budget divided by one of these. Only linearizability gets the whole budget.
 
@@ -24,7 +25,7 @@ const QUICK_LOOK_DIVISOR: u64 = 2_048;
 const SHORT_SEARCH_DIVISOR: u64 = 64;
 /// The full search for a sequential order. One of its steps takes longer than a step of the others.
 const SEQUENTIAL_DIVISOR: u64 = 8;
-/// The first try at causal convergence. It comes before that full search, which a `no` makes needless.
+/// The first try at causal convergence, before that full search: a `no` makes the search needless.
 const FIRST_CONVERGENCE_DIVISOR: u64 = 16;
 /// The second try, if the first did not decide and no sequential order was found.
 const SECOND_CONVERGENCE_DIVISOR: u64 = 8;
@@ -34,9 +35,9 @@ const MEMORY_DIVISOR: u64 = 4;
 /// The results so far. None depends on the order in which they are asked for.
 #[derive(Default)]
 pub(super) struct Results {
-    timed: OnceLock<Linearizable>,
-    easy: OnceLock<Option<Decided>>,
-    sequential: OnceLock<Decided>,
+    linearizable_search: OnceLock<Linearizable>,
+    shortcut: OnceLock<Option<Decision>>,
+    sequential: OnceLock<Decision>,
     convergent_at_first: OnceLock<Verdict>,
     convergent: OnceLock<Verdict>,
     memory: OnceLock<Verdict>,
@@ -52,16 +53,19 @@ pub(super) struct Searches<'a> {
 
 impl<'a> Searches<'a> {
     /// Whether the history is linearizable, by its own search.
-    pub(super) fn timed(self) -> &'a Linearizable {
+    pub(super) fn linearizable_search(self) -> &'a Linearizable {
         let history = self.history;
-        self.results.timed.get_or_init(|| {
-            let Decided { verdict, order } = match (history.has_times(), history.has_appends()) {
-                (true, false) => return in_time(history, self.budget.steps),
-                (true, true) => appends::judge(history, self.budget.steps, |history, steps| {
-                    let Linearizable { verdict, order, .. } = in_time(history, steps.left());
-                    Decided { verdict, order }
-                }),
-                (false, _) => Verdict::Unknown.into(),
+        self.results.linearizable_search.get_or_init(|| {
+            let Decision { verdict, order } = if !history.has_times() {
+                Verdict::Unknown.into()
+            } else if history.has_appends() {
+                appends::judge(history, self.budget.steps, |history, steps| {
+                    let Linearizable { verdict, order, .. } =
+                        check_linearizable(history, steps.remaining());
+                    Decision { verdict, order }
+                })
+            } else {
+                return check_linearizable(history, self.budget.steps);
             };
             Linearizable {
                 verdict,
@@ -73,84 +77,89 @@ impl<'a> Searches<'a> {
     }
 
     /// A verdict that is cheap and holds for `sequential` and both causal promises.
-    fn easy(self) -> Option<&'a Decided> {
+    fn shortcut(self) -> Option<&'a Decision> {
         let history = self.history;
-        let easy = self.results.easy.get_or_init(|| {
-            let timed = self.timed();
+        let shortcut = self.results.shortcut.get_or_init(|| {
+            let linearizable_search = self.linearizable_search();
             // If no session overlaps with itself, real time contains the order of each session.
-            if timed.verdict == Verdict::Yes && overlapping(&history.operations).is_none() {
-                return Some(Decided::by(timed.order.clone()));
+            if linearizable_search.verdict == Verdict::Yes
+                && overlapping(&history.operations).is_none()
+            {
+                return Some(Decision::yes(linearizable_search.order.clone()));
             }
             if history.has_appends() {
                 return None;
             }
             let (operations, initial, steps) =
                 (&history.operations, &history.initial, self.budget.steps);
-            let is_simple = !transactions::has_any(operations);
-            let is_long = operations.len() > LONG;
-            let yes =
-                |order: &dyn Fn() -> Option<Vec<u32>>| is_simple.then(order)?.map(Decided::by);
-            let no = |suspects: causal::Suspects| {
-                let no = is_long.then(|| causal::is_plainly_no(history, suspects));
-                no.flatten().map(Decided::from)
+            let has_no_transactions = !transactions::has_any(operations);
+            let is_long = operations.len() > LONG_HISTORY;
+            let try_order = |order: &dyn Fn() -> Option<Vec<u32>>| {
+                has_no_transactions.then(order)?.map(Decision::yes)
             };
-            let walked = || yes(&|| sequential::walked_order(history, steps / WALK_DIVISOR));
-            let overwritten = || no(sequential::overwritten);
+            let try_refute = |suspects: causal::Suspects| {
+                let verdict = is_long.then(|| causal::quick_violation(history, suspects));
+                verdict.flatten().map(Decision::from)
+            };
+            let walked = || try_order(&|| sequential::walked_order(history, steps / WALK_DIVISOR));
+            let overwritten = || try_refute(sequential::overwritten);
             // What is not causal has no order, and that often shows at once.
-            let may_have_one = LazyCell::new(|| {
+            let may_have_order = LazyCell::new(|| {
                 is_long
-                    || !causal::is_no(
+                    || !causal::is_violated(
                         operations,
                         initial,
                         &mut Steps::new(steps / QUICK_LOOK_DIVISOR),
                     )
             });
-            yes(&|| sequential::guessed_order(operations, initial))
-                .or_else(|| no(sequential::never_written))
-                .or_else(
-                    || match sequential::has_unique_values(operations, initial) {
-                        true if initial.len() == 1 => overwritten(),
-                        // At most one of the two succeeds, so the likelier one comes first.
-                        true => overwritten().or_else(|| may_have_one.then(walked)?),
-                        false => walked().or_else(overwritten),
-                    },
-                )
+            try_order(&|| sequential::guessed_order(operations, initial))
+                .or_else(|| try_refute(sequential::never_written))
                 .or_else(|| {
-                    yes(&|| {
-                        may_have_one.then(|| {
+                    if !sequential::has_unique_values(operations, initial) {
+                        walked().or_else(overwritten)
+                    } else if initial.len() == 1 {
+                        overwritten()
+                    } else {
+                        // At most one of the two succeeds, so the likelier one comes first.
+                        overwritten().or_else(|| may_have_order.then(walked)?)
+                    }
+                })
+                .or_else(|| {
+                    try_order(&|| {
+                        may_have_order.then(|| {
                             sequential::short_order(history, steps / SHORT_SEARCH_DIVISOR)
                         })?
                     })
                 })
         });
-        easy.as_ref()
+        shortcut.as_ref()
     }
 
     /// Whether the history is sequential, by its own search.
-    pub(super) fn ordered(self) -> &'a Decided {
-        self.easy().unwrap_or_else(|| {
+    pub(super) fn sequential_search(self) -> &'a Decision {
+        self.shortcut().unwrap_or_else(|| {
             self.results.sequential.get_or_init(|| {
                 let steps = self.budget.steps / SEQUENTIAL_DIVISOR;
                 if self.history.has_appends() {
-                    return appends::judge(self.history, steps, in_any_time);
+                    return appends::judge(self.history, steps, check_sequential);
                 }
                 match self.convergent_at_first() {
                     no @ Verdict::No(_) => no.clone().into(),
-                    _ => in_any_time(self.history, &mut Steps::new(steps)),
+                    _ => check_sequential(self.history, &mut Steps::new(steps)),
                 }
             })
         })
     }
 
-    /// The same, or else a `no` to a weaker promise.
+    /// The verdict of [`Self::sequential_search`], or else a `no` to a weaker promise.
     pub(super) fn sequential(self) -> &'a Verdict {
-        match &self.ordered().verdict {
+        match &self.sequential_search().verdict {
             Verdict::Unknown => {
                 let mut weaker = [Self::convergent, Self::causal]
                     .into_iter()
-                    .map(|it| it(self));
+                    .map(|search| search(self));
                 weaker
-                    .find(|it| it.lines().is_some())
+                    .find(|verdict| verdict.lines().is_some())
                     .unwrap_or(&Verdict::Unknown)
             }
             known => known,
@@ -159,10 +168,10 @@ impl<'a> Searches<'a> {
 
     pub(super) fn convergent(self) -> &'a Verdict {
         self.weaker(|| match self.convergent_at_first() {
-            Verdict::Unknown if self.ordered().verdict != Verdict::Yes => self
+            Verdict::Unknown if self.sequential_search().verdict != Verdict::Yes => self
                 .results
                 .convergent
-                .get_or_init(|| self.causally(Model::Convergence, SECOND_CONVERGENCE_DIVISOR)),
+                .get_or_init(|| self.check_causal(Model::Convergence, SECOND_CONVERGENCE_DIVISOR)),
             first => first,
         })
     }
@@ -171,31 +180,35 @@ impl<'a> Searches<'a> {
         self.weaker(|| {
             self.results
                 .memory
-                .get_or_init(|| self.causally(Model::Memory, MEMORY_DIVISOR))
+                .get_or_init(|| self.check_causal(Model::Memory, MEMORY_DIVISOR))
         })
     }
 
-    /// The verdict on a causal promise. Its own search is not needed if the history is known to be sequential.
-    fn weaker(self, own: impl FnOnce() -> &'a Verdict) -> &'a Verdict {
-        if let Some(easy) = self.easy() {
-            return &easy.verdict;
+    /// The verdict on a causal promise. The promise's own `search` is not needed if the history is known to be sequential.
+    fn weaker(self, search: impl FnOnce() -> &'a Verdict) -> &'a Verdict {
+        if let Some(shortcut) = self.shortcut() {
+            return &shortcut.verdict;
         }
-        let is_sequential = |it: &Decided| it.verdict == Verdict::Yes;
-        let is_spared =
+        let is_sequential = |decision: &Decision| decision.verdict == Verdict::Yes;
+        let skips_search =
             self.history.has_appends() || self.results.sequential.get().is_some_and(is_sequential);
-        match if is_spared { &Verdict::Unknown } else { own() } {
-            Verdict::Unknown if is_sequential(self.ordered()) => &Verdict::Yes,
-            own => own,
+        match if skips_search {
+            &Verdict::Unknown
+        } else {
+            search()
+        } {
+            Verdict::Unknown if is_sequential(self.sequential_search()) => &Verdict::Yes,
+            verdict => verdict,
         }
     }
 
-    /// This may be easy to judge even if the other promises are hard.
+    /// The first try at causal convergence, which may be easy to judge even if the other promises are hard.
     fn convergent_at_first(self) -> &'a Verdict {
         let first = &self.results.convergent_at_first;
-        first.get_or_init(|| self.causally(Model::Convergence, FIRST_CONVERGENCE_DIVISOR))
+        first.get_or_init(|| self.check_causal(Model::Convergence, FIRST_CONVERGENCE_DIVISOR))
     }
 
-    fn causally(self, model: Model, divisor: u64) -> Verdict {
+    fn check_causal(self, model: Model, divisor: u64) -> Verdict {
         causal::judge(
             self.history,
             model,
@@ -204,7 +217,7 @@ impl<'a> Searches<'a> {
     }
 }
 
-fn in_time(history: &History, steps: u64) -> Linearizable {
+fn check_linearizable(history: &History, steps: u64) -> Linearizable {
     let mut found = linearizable::judge(history, &mut Steps::new(steps));
     if transactions::has_any(&history.operations) && found.verdict.lines().is_none() {
         let whole = transactions::linearizable(history, &mut Steps::new(steps));
@@ -213,7 +226,7 @@ fn in_time(history: &History, steps: u64) -> Linearizable {
     found
 }
 
-fn in_any_time(history: &History, steps: &mut Steps) -> Decided {
+fn check_sequential(history: &History, steps: &mut Steps) -> Decision {
     if transactions::has_any(&history.operations) {
         transactions::sequential(history, steps)
     } else {

@@ -72,7 +72,7 @@ pub(crate) fn random_history(random: &mut Random, sort: Sort) -> History {
             ends: (!is_unknown).then_some(ends),
         });
     }
-    operations.sort_by_key(Operation::order);
+    operations.sort_by_key(Operation::sort_key);
     for place in 0..operations.len() {
         let reader = operations[place];
         let written = operations.iter().filter(|other| {
@@ -127,7 +127,7 @@ pub(crate) fn by_coarse_clock(mut history: History, units: u32) -> History {
         operation.begins /= units;
         operation.ends = operation.ends.map(|ends| ends / units);
     }
-    history.operations.sort_by_key(Operation::order);
+    history.operations.sort_by_key(Operation::sort_key);
     history
 }
 
@@ -306,7 +306,7 @@ fn has_views(history: &History, seen: &[Option<usize>]) -> bool {
         }
     }
     // All reads of a transaction are at one place of their session's order.
-    let steps = operations.chunk_by(Operation::is_one_step_with);
+    let steps = operations.chunk_by(Operation::is_same_transaction);
     let mut begin = 0;
     let steps = steps.map(|step| {
         begin += step.len();
@@ -528,7 +528,7 @@ pub(crate) fn stored(seed: u64, store: Store) -> History {
     }
     let mut operations: Vec<Operation> = operations.into_iter().map(|(_, o)| o).collect();
     operations.retain(|o| o.ends.is_some() || !matches!(o.action, Action::Read(_)));
-    operations.sort_by_key(Operation::order);
+    operations.sort_by_key(Operation::sort_key);
     History {
         sessions: (0..store.sessions)
             .map(|session| session.to_string())

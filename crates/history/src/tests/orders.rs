@@ -9,7 +9,7 @@ const BUDGET: Budget = Budget { steps: 2_000_000 };
 
 /// Whether the first has to come before the second.
 pub(crate) fn precedes(promise: Consistency, first: &Operation, second: &Operation) -> bool {
-    let is_own = first.session == second.session && first.order() < second.order();
+    let is_own = first.session == second.session && first.sort_key() < second.sort_key();
     first.ends.is_some_and(|ends| match promise {
         Consistency::Linearizable => ends < second.begins || is_own && ends == second.begins,
         _ => is_own,

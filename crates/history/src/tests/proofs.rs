@@ -148,8 +148,9 @@ impl Counts {
             let alone = alone(&history, lines, report.initial(promise));
             let again = judge(&alone, Budget::default());
             let mut again = again.verdicts();
-            let is_no = again.any(|(of, again)| of == promise && matches!(again, Verdict::No(_)));
-            assert!(is_no, "{name}: {promise} by {lines:?}");
+            let is_violated =
+                again.any(|(of, again)| of == promise && matches!(again, Verdict::No(_)));
+            assert!(is_violated, "{name}: {promise} by {lines:?}");
             let shown = report.shown(promise);
             assert!(!shown.is_empty() && shown.len() <= 10, "{name}: {shown:?}");
             assert!(shown.iter().all(|line| lines.contains(line)));

@@ -15,11 +15,7 @@ impl History {
 /// in invisible characters, capital letters, accents, or marks between thousands.
 pub(crate) fn looks(value: &Scalar) -> String {
     match value {
-        Scalar::Text(text)
-            if text
-                .chars()
-                .all(|it| it.is_ascii_digit() || ",'".contains(it)) =>
-        {
+        Scalar::Text(text) if text.chars().all(|c| c.is_ascii_digit() || ",'".contains(c)) => {
             text.replace([',', '\''], "")
         }
         Scalar::Text(text) => skeleton(text, true),

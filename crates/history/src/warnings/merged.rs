@@ -1,4 +1,4 @@
-//! Names and values that were different until a program saved the file.
+//! Warns about names and values that were different until a program saved the file.
 //!
 //! A program that doesn't know a letter writes `?`, and one that can't print a value writes the name of its type. Then two
 //! keys become one, or an old value looks like the new one.
@@ -40,7 +40,9 @@ impl History {
             let Operation { line, action, .. } = *operation;
             let (first, last, is_same, is_read) = &mut keys[operation.key.0 as usize];
             *is_read |= matches!(action, Action::Read(_));
-            if let Some(value) = operation.wrote().filter(|_| !self.is_append(operation)) {
+            if let Some(value) = operation.wrote()
+                && !self.is_append(operation)
+            {
                 *is_same &= first.get_or_insert((line, value)).1 == value;
                 *last = line;
             }

@@ -1,4 +1,4 @@
-//! Times and values that a program has rounded.
+//! Detects times and values that a program has rounded.
 //!
 //! A spreadsheet may show a long number as `1.7E+12` and a date without its seconds, and it saves what it shows. Then
 //! operations that followed one another seem simultaneous, or different values seem equal, and a violation can't be seen.
@@ -46,12 +46,9 @@ pub(crate) fn all_cut_off<'a>(
 }
 
 /// A sentence about two operations that follow one another and have the same times, if there are any. The operations must
-/// be in the order of a history.
+/// be sorted by invocation, as in a `History`.
 pub(crate) fn rounded(operations: &[Operation]) -> Option<String> {
-    let (before, after) = operations.windows(2).find_map(|two| {
-        let [before, operation] = two else {
-            return None;
-        };
+    let (before, after) = operations.array_windows().find_map(|[before, operation]| {
         let moment = Some(operation.begins);
         let is_same = before.begins == operation.begins
             && before.ends == moment
@@ -74,9 +71,10 @@ pub(crate) fn in_one_second(operations: &[Operation]) -> Option<String> {
     ended.sort_unstable();
     let (before, after) = operations.iter().find_map(|after| {
         let first = ended.partition_point(|(ends, _)| *ends < after.begins);
-        // One of two that end then is another one.
-        let there = ended[first..].iter().take(2);
-        let mut others = there.filter(|(ends, line)| *ends == after.begins && *line != after.line);
+        // Two candidates are enough: at most one of them is `after` itself.
+        let candidates = ended[first..].iter().take(2);
+        let mut others =
+            candidates.filter(|(ends, line)| *ends == after.begins && *line != after.line);
         Some((others.next()?.1, after.line))
     })?;
     Some(format!(

@@ -1,39 +1,40 @@
-//! Appends to a text or a list.
+//! Checks histories with appends to a text or a list, by reducing them to histories of plain registers.
 //!
-//! A read shows in which order the appends in its value took effect. So an append that was seen is a swap from one beginning
-//! of that value to the next. One that was not seen writes a value that nobody reads. Then the judges of registers decide.
+//! A read shows in which order the appends in its value took effect. So an append that was seen becomes a compare-and-swap from
+//! one prefix of that value to the next. One that was not seen writes a value that nobody reads. Then the register checkers
+//! decide.
 //!
-//! If two appends add the same piece, or a value can be put together in several ways, there are several such *readings*. An
-//! order for any of them explains the history. This holds only for the promises that ask for one order of everything.
+//! If two appends add the same piece, or a value can be put together in several ways, there are several such *interpretations*.
+//! An order for any of them explains the history. This holds only for the promises that ask for one order of everything.
 
-use crate::check::Decided;
+use crate::check::Decision;
 use crate::proof::evidence;
 use crate::{Action, History, KeyId, Operation, Scalar, Steps, ValueId, Verdict};
-use readings::Readings;
+use interpretations::Interpretations;
 
-mod readings;
+mod interpretations;
 #[cfg(test)]
 mod tests;
 
-/// The fewest steps that a reading gets for each operation. This limits how many readings are tried.
-const STEPS_EACH: u64 = 2_000;
+/// The fewest budget steps per operation that an interpretation gets. This limits how many interpretations are tried.
+const STEPS_PER_OPERATION_MIN: u64 = 2_000;
 
-/// Judges a history of registers.
-pub(crate) type Registers = fn(&History, &mut Steps) -> Decided;
+/// A checker for histories without appends.
+pub(crate) type RegisterChecker = fn(&History, &mut Steps) -> Decision;
 
 /// Judges a history with appends.
-pub(crate) fn judge(history: &History, steps: u64, registers: Registers) -> Decided {
-    let decided = by_readings(history, steps, registers);
-    let Verdict::No(lines) = &decided.verdict else {
-        return decided;
+pub(crate) fn judge(history: &History, steps: u64, check_registers: RegisterChecker) -> Decision {
+    let decision = judge_interpretations(history, steps, check_registers);
+    let Verdict::No(lines) = &decision.verdict else {
+        return decision;
     };
-    // The lines have to prove it as appends, too.
-    let part = closed(history, lines).map(|operations| History {
+    // The proof must also hold with the appends as appends. If its lines don't, the whole history is the proof.
+    let part = close_over_appends(history, lines).map(|operations| History {
         operations,
         ..history.clone()
     });
     let part = part.filter(|part| {
-        by_readings(part, steps, registers)
+        judge_interpretations(part, steps, check_registers)
             .verdict
             .lines()
             .is_some()
@@ -44,17 +45,22 @@ pub(crate) fn judge(history: &History, steps: u64, registers: Registers) -> Deci
     .into()
 }
 
-fn by_readings(history: &History, steps: u64, registers: Registers) -> Decided {
-    let Some(mut readings) = Readings::of(history, &mut Steps::new(steps)) else {
+/// Tries as many interpretations as the budget allows. A `no` needs a `no` for all of them, and joins their proofs.
+fn judge_interpretations(
+    history: &History,
+    steps: u64,
+    check_registers: RegisterChecker,
+) -> Decision {
+    let Some(mut interpretations) = Interpretations::new(history, &mut Steps::new(steps)) else {
         return Verdict::Unknown.into();
     };
-    let most = steps / STEPS_EACH / history.operations.len().max(1) as u64;
-    let tried = readings.count().min(most.max(1));
-    let mut proof = (tried == readings.count()).then(Vec::new);
+    let affordable = steps / STEPS_PER_OPERATION_MIN / history.operations.len().max(1) as u64;
+    let tried = interpretations.count().min(affordable.max(1));
+    let mut proof = (tried == interpretations.count()).then(Vec::new);
     for number in 0..tried {
-        let decided = registers(readings.nth(number), &mut Steps::new(steps / tried));
-        match (&decided.verdict, &mut proof) {
-            (Verdict::Yes, _) => return decided,
+        let decision = check_registers(interpretations.nth(number), &mut Steps::new(steps / tried));
+        match (&decision.verdict, &mut proof) {
+            (Verdict::Yes, _) => return decision,
             (Verdict::No(lines), Some(proof)) => proof.extend(lines),
             _ => proof = None,
         }
@@ -66,22 +72,22 @@ fn by_readings(history: &History, steps: u64, registers: Registers) -> Decided {
     verdict.into()
 }
 
-/// The operations of these lines, a read that shows each append, and all writes that may be part of what was read. `None` if
-/// that takes too long.
-fn closed(history: &History, lines: &[u32]) -> Option<Vec<Operation>> {
+/// Returns the operations of `lines`, a read that observed each append, and all writes that may be part of what was read.
+/// `None` if that takes too long.
+fn close_over_appends(history: &History, lines: &[u32]) -> Option<Vec<Operation>> {
     let operations = &history.operations;
     let contents: Vec<String> = operations
         .iter()
-        .map(|one| content_of(history, one))
+        .map(|op| content_of(history, op))
         .collect();
     let mut steps = Steps::new(evidence::STEPS);
-    let mut shows = |read: usize, write: usize| {
+    let mut may_observe = |read: usize, write: usize| {
         let (reader, writer) = (&operations[read], &operations[write]);
-        steps.take(1)
+        steps.spend(1)
             && reader.key == writer.key
             && match (reader.action, writer.wrote()) {
                 (Action::Write(_), _) | (_, None) => false,
-                (Action::Read(_), _) if steps.take(contents[read].len() as u64 / 16) => {
+                (Action::Read(_), _) if steps.spend(contents[read].len() as u64 / 16) => {
                     if history.unused.form.is_append(writer) {
                         contents[read].contains(&contents[write])
                     } else {
@@ -91,24 +97,24 @@ fn closed(history: &History, lines: &[u32]) -> Option<Vec<Operation>> {
                 _ => true,
             }
     };
-    let is_given = |one: &Operation| lines.binary_search(&one.line).is_ok();
-    let mut is_in: Vec<bool> = operations.iter().map(is_given).collect();
+    let is_in_proof = |op: &Operation| lines.binary_search(&op.line).is_ok();
+    let mut is_included: Vec<bool> = operations.iter().map(is_in_proof).collect();
     let all = 0..operations.len();
-    let is_append = |one: &Operation| is_given(one) && history.unused.form.is_append(one);
-    for append in all.clone().filter(|place| is_append(&operations[*place])) {
-        if let Some(read) = all.clone().find(|read| shows(*read, append)) {
-            is_in[read] = true;
+    let is_append = |op: &Operation| is_in_proof(op) && history.unused.form.is_append(op);
+    for append in all.clone().filter(|index| is_append(&operations[*index])) {
+        if let Some(read) = all.clone().find(|read| may_observe(*read, append)) {
+            is_included[read] = true;
         }
     }
-    let is_reader = |place: &usize| is_in[*place] && operations[*place].is_answer();
+    let is_reader = |index: &usize| is_included[*index] && operations[*index].is_observation();
     for read in Vec::from_iter(all.clone().filter(is_reader)) {
-        for write in all.clone().filter(|write| shows(read, *write)) {
-            is_in[write] = true;
+        for write in all.clone().filter(|write| may_observe(read, *write)) {
+            is_included[write] = true;
         }
     }
     let kept = all
-        .filter(|place| is_in[*place])
-        .map(|place| operations[place]);
+        .filter(|index| is_included[*index])
+        .map(|index| operations[index]);
     (!steps.is_spent()).then(|| kept.collect())
 }
 
@@ -121,7 +127,7 @@ fn content_of(history: &History, operation: &Operation) -> String {
     content(history, operation.key, value)
 }
 
-/// A value as a text that an append makes longer. In a list, each item has a comma after it.
+/// A value as text, so that an append is a concatenation. In a list, each item has a comma after it.
 fn content(history: &History, key: KeyId, value: ValueId) -> String {
     let is_list = history.unused.form.is_list(key);
     match &history.values[value.0 as usize] {

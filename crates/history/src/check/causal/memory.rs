@@ -1,16 +1,17 @@
-//! Causal memory: each session has an order of its own for all writes and its operations. That order contains
-//! "happened before", and explains what the session was told. Ahamad et al., "Causal memory" (1995).
+//! Checks causal memory (Ahamad et al., "Causal memory", 1995), given the write that each operation read from.
+//!
+//! Each session needs its own order of all writes and its operations, which contains "happened before" and explains its results.
 //!
 //! A session's order puts each write as late as it can: just before the first of its operations that needs the write. That
-//! place is the write's *deadline*. If a read saw one write, the others to that key whose deadline has passed come before
-//! that write, and so does their past. This moves only deadlines before the read. So one pass from the last read to the
-//! first finds them all.
+//! operation is the write's *deadline*. If a read saw one write, the others to that key whose deadline has passed come before
+//! that write, and so does their past. This moves only deadlines before the read. So one pass from the last read to the first
+//! finds them all.
 
 use crate::check::causal::Source;
 use crate::check::graph::{Graph, Pasts};
 use crate::{Operation, Steps};
 
-/// A node near a contradiction, if some session has no such order. `edges` lead from each write to those that saw it.
+/// Returns a node near a contradiction, if some session has no such order. `edges` lead from each write to its readers.
 pub(super) fn contradiction(
     graph: &Graph,
     sources: &[Option<Source>],
@@ -19,12 +20,16 @@ pub(super) fn contradiction(
     steps: &mut Steps,
 ) -> Option<usize> {
     // "Happened before" is order enough for most sessions. The others have chosen between concurrent writes.
-    let mut choosers = Vec::new();
+    let mut choosing_reads = Vec::new();
     for (node, source) in sources.iter().enumerate() {
         let Some(source) = source else { continue };
         let mut has_chosen = false;
-        for write in graph.last_writes(pasts, graph.end_of_step(node), graph.nodes[node].key.0) {
-            steps.take(1);
+        for write in graph.last_writes(
+            pasts,
+            graph.end_of_transaction(node),
+            graph.nodes[node].key.0,
+        ) {
+            steps.spend(1);
             match *source {
                 Source::Initial => return Some(node),
                 Source::Of(seen) if seen == write || graph.is_before(pasts, write, seen) => {}
@@ -32,23 +37,24 @@ pub(super) fn contradiction(
                 Source::Of(_) => has_chosen = true,
             }
         }
-        choosers.extend(has_chosen.then_some((graph.chain(node), node)));
+        choosing_reads.extend(has_chosen.then_some((graph.chain(node), node)));
     }
     // What a session does after its last choice moves no deadline.
-    choosers.sort_unstable();
-    let lasts = choosers.chunk_by(|one, next| one.0 == next.0);
-    for (_, last) in lasts.filter_map(<[_]>::last) {
-        if !steps.take(4 * graph.nodes.len() as u64) {
+    choosing_reads.sort_unstable();
+    let by_chain = choosing_reads.chunk_by(|(a, _), (b, _)| a == b);
+    for (_, last) in by_chain.filter_map(<[_]>::last) {
+        if !steps.spend(4 * graph.nodes.len() as u64) {
             return Some(*last);
         }
-        let view = View {
+        let view = SessionView {
             graph,
             sources,
             deadlines: vec![usize::MAX; graph.nodes.len()],
-            chosen: Vec::new(),
-            last_chosen: vec![None; graph.nodes.len()],
+            constraints: Vec::new(),
+            last_constraint: vec![None; graph.nodes.len()],
         };
-        if let Some(node) = view.contradiction(graph.end_of_step(*last), pasts, edges, steps) {
+        if let Some(node) = view.contradiction(graph.end_of_transaction(*last), pasts, edges, steps)
+        {
             return Some(node);
         }
     }
@@ -56,26 +62,26 @@ pub(super) fn contradiction(
 }
 
 /// The order of one session.
-struct View<'a> {
+struct SessionView<'a> {
     graph: &'a Graph,
     sources: &'a [Option<Source>],
-    /// By node, the first node of the session that it must not come after.
+    /// For each node, its deadline: the first node of the session that it must not come after.
     deadlines: Vec<usize>,
-    chosen: Vec<Chosen>,
-    /// By write, the last entry of `chosen` that puts another write before it.
-    last_chosen: Vec<Option<usize>>,
+    constraints: Vec<Constraint>,
+    /// For each write, the last entry of `constraints` that puts another write before it.
+    last_constraint: Vec<Option<usize>>,
 }
 
-/// The session has put one write before another.
-struct Chosen {
+/// An ordering constraint: the session must see the write `first` before the write `second`.
+struct Constraint {
     first: usize,
     second: usize,
     /// The previous entry with the same `second`.
     previous: Option<usize>,
 }
 
-impl View<'_> {
-    /// The same for the session up to this node.
+impl SessionView<'_> {
+    /// Returns a node near a contradiction, if the session's operations up to `last` have no order.
     fn contradiction(
         mut self,
         last: usize,
@@ -84,62 +90,67 @@ impl View<'_> {
         steps: &mut Steps,
     ) -> Option<usize> {
         let graph = self.graph;
-        let own = std::iter::successors(Some(last), |node| graph.before(*node));
-        let own = own.take_while(|node| graph.chain(*node) == graph.chain(last));
-        let own: Vec<usize> = own.collect();
-        for node in own.iter().rev() {
-            self.hasten(*node, graph.end_of_step(*node), steps);
+        let session_nodes = std::iter::successors(Some(last), |node| graph.before(*node));
+        let session_nodes =
+            session_nodes.take_while(|node| graph.chain(*node) == graph.chain(last));
+        let session_nodes: Vec<usize> = session_nodes.collect();
+        for node in session_nodes.iter().rev() {
+            self.tighten_deadline(*node, graph.end_of_transaction(*node), steps);
         }
-        for reader in own {
+        for reader in session_nodes {
             let Some(source) = self.sources[reader] else {
                 continue;
             };
-            let now = graph.end_of_step(reader);
+            let now = graph.end_of_transaction(reader);
             let is_due = |write: usize| write != reader && self.deadlines[write] <= now;
             let Operation { key, .. } = graph.nodes[reader];
             let due: Vec<usize> = graph.last_writes_that(key.0, is_due).collect();
-            if !steps.take(1 + 2 * due.len() as u64) {
+            if !steps.spend(1 + 2 * due.len() as u64) {
                 return Some(reader);
             }
             for write in due {
                 match source {
                     Source::Initial => return Some(reader),
                     Source::Of(seen) if seen == write || graph.is_before(pasts, write, seen) => {}
-                    Source::Of(seen) => self.choose(write, seen, steps),
+                    Source::Of(seen) => self.add_constraint(write, seen, steps),
                 }
             }
         }
-        let chosen = self.chosen.iter().map(|one| (one.first, one.second));
-        let edges: Vec<(usize, usize)> = chosen.chain(edges.iter().copied()).collect();
-        graph.on_circle(&edges)
+        let constraints = self
+            .constraints
+            .iter()
+            .map(|constraint| (constraint.first, constraint.second));
+        let edges: Vec<(usize, usize)> = constraints.chain(edges.iter().copied()).collect();
+        graph.node_on_cycle(&edges)
     }
 
-    fn choose(&mut self, first: usize, second: usize, steps: &mut Steps) {
-        let previous = self.last_chosen[second].replace(self.chosen.len());
-        self.chosen.push(Chosen {
+    fn add_constraint(&mut self, first: usize, second: usize, steps: &mut Steps) {
+        let previous = self.last_constraint[second].replace(self.constraints.len());
+        self.constraints.push(Constraint {
             first,
             second,
             previous,
         });
-        self.hasten(first, self.deadlines[second], steps);
+        self.tighten_deadline(first, self.deadlines[second], steps);
     }
 
     /// Gives a node, and all that must come before it, this deadline or an earlier one.
-    fn hasten(&mut self, node: usize, deadline: usize, steps: &mut Steps) {
-        let mut open = vec![node];
-        while let Some(node) = open.pop() {
-            steps.take(1);
+    fn tighten_deadline(&mut self, node: usize, deadline: usize, steps: &mut Steps) {
+        let mut stack = vec![node];
+        while let Some(node) = stack.pop() {
+            steps.spend(1);
             if self.deadlines[node] <= deadline {
                 continue;
             }
             self.deadlines[node] = deadline;
-            open.extend(self.graph.before(node));
+            stack.extend(self.graph.before(node));
             if let Some(Source::Of(write)) = self.sources[node] {
-                open.push(write);
+                stack.push(write);
             }
-            let chosen =
-                std::iter::successors(self.last_chosen[node], |entry| self.chosen[*entry].previous);
-            open.extend(chosen.map(|entry| self.chosen[entry].first));
+            let constraints = std::iter::successors(self.last_constraint[node], |entry| {
+                self.constraints[*entry].previous
+            });
+            stack.extend(constraints.map(|entry| self.constraints[entry].first));
         }
     }
 }

@@ -1,25 +1,25 @@
-//! Causal memory and causal convergence. Neither implies the other: see Bouajjani, Enea, Guerraoui and Hamza, "On verifying
-//! causal consistency" (2017).
+//! Checks causal memory and causal convergence by a backtracking search for the write that each operation read from (its
+//! *source*). Neither implies the other: see Bouajjani, Enea, Guerraoui and Hamza, "On verifying causal consistency" (2017).
 //!
 //! If it is known which write each operation saw, "happened before" consists of session order and these pairs. All reads of a
 //! transaction have the same past. [`memory`] judges causal memory by that. The history converges unless one of these is true:
 //! - Something happened before itself.
 //! - An operation saw a write, or the initial value, although another write had overwritten it, and that one happened
 //!   before the operation.
-//! - "Happened before" and "was overwritten by" form a circle. Of two writes that happened before an operation, the
+//! - "Happened before" and "was overwritten by" form a cycle. Of two writes that happened before an operation, the
 //!   one that it saw is the later one.
 //!
 //! If an operation may have seen one of several writes, the search tries each. It begins with operations that have
 //! only one possible write. A `cas` sees and writes at once. If its outcome is unknown, what it saw matters only if
 //! something saw what it wrote. A failed `cas` saw any other value.
 //!
-//! Most choices have nothing to do with a contradiction, and trying them all again would take for ever. So the search begins anew
+//! Most choices have nothing to do with a contradiction, and trying them all again would take for ever. So the search restarts
 //! from time to time, with the operations that led to most contradictions (Boussemart et al., "Boosting systematic search by
 //! weighting constraints", 2004).
 
 use crate::check::graph::{Graph, Pasts};
 use crate::check::parts;
-use crate::check::sequential::without_causes;
+use crate::check::sequential::causal_cycle;
 use crate::proof::evidence;
 use crate::{Action, History, Operation, Steps, ValueId, Verdict};
 
@@ -27,11 +27,11 @@ mod memory;
 #[cfg(test)]
 mod tests;
 
-/// How many words the vectors of pasts may take.
+/// How many 32-bit words the vector clocks may take.
 const WORDS_MAX: usize = 64 << 20;
 
-/// After how many contradictions the search first begins anew.
-const FIRST_PATIENCE: usize = 8;
+/// After how many contradictions the search first restarts.
+const FIRST_RESTART_LIMIT: usize = 8;
 
 /// Who has to agree on the order of concurrent writes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -55,44 +55,47 @@ fn judge_part(
     model: Model,
     steps: &mut Steps,
 ) -> Verdict {
-    let Some(mut search) = Search::of(operations, initial, model) else {
+    let Some(mut search) = Search::new(operations, initial, model) else {
         return Verdict::Unknown;
     };
-    if search.is_kept(steps) {
+    if search.is_satisfied(steps) {
         return Verdict::Yes;
     }
     if steps.is_spent() {
         return Verdict::Unknown;
     }
-    let suspect = search.suspect.map(|node| search.graph.nodes[node].order());
+    let suspect = search
+        .suspect
+        .map(|node| search.graph.nodes[node].sort_key());
     drop(search);
-    let some = match (model, suspect) {
+    // Shrinks the proof from a causal cycle if there is one, and otherwise from where the search failed.
+    let subset = match (model, suspect) {
         (Model::Memory, Some(_)) => None,
-        _ => without_causes(operations, initial, &mut Steps::new(evidence::STEPS)),
+        _ => causal_cycle(operations, initial, &mut Steps::new(evidence::STEPS)),
     };
-    match (some, suspect) {
+    match (subset, suspect) {
         (None, Some(suspect)) => {
-            let place = operations.partition_point(|one| one.order() < suspect);
-            Verdict::No(evidence::near(
+            let index = operations.partition_point(|op| op.sort_key() < suspect);
+            Verdict::No(evidence::minimal_lines_near(
                 operations,
-                place,
-                &mut proves(initial, model),
+                index,
+                &mut violation_test(initial, model),
             ))
         }
-        (some, _) => proof(
+        (subset, _) => minimized_no(
             operations,
             initial,
             model,
-            some.as_deref().unwrap_or(operations),
+            subset.as_deref().unwrap_or(operations),
         ),
     }
 }
 
-/// One pass over a history. It may find operations that no causal order explains.
+/// A single pass over a history that may find operations which no causal order explains.
 pub(crate) type Suspects = fn(&[Operation], &[ValueId]) -> Option<Vec<Operation>>;
 
-/// The verdict "no" for both models, if one pass over the history shows it.
-pub(crate) fn is_plainly_no(
+/// Returns a `no` that holds for both models, if `suspects` finds a violation.
+pub(crate) fn quick_violation(
     History {
         operations,
         initial,
@@ -100,60 +103,65 @@ pub(crate) fn is_plainly_no(
     }: &History,
     suspects: Suspects,
 ) -> Option<Verdict> {
-    let some = suspects(operations, initial)?;
-    let mut proves = [Model::Memory, Model::Convergence].map(|model| proves(initial, model));
-    let lines = evidence::of_sessions(operations, &some, &mut |some| {
-        Some(proves[0](some)? && proves[1](some)?)
+    let subset = suspects(operations, initial)?;
+    let [mut memory, mut convergence] =
+        [Model::Memory, Model::Convergence].map(|model| violation_test(initial, model));
+    let lines = evidence::minimal_lines(operations, &subset, &mut |subset| {
+        Some(memory(subset)? && convergence(subset)?)
     });
     Some(Verdict::No(lines))
 }
 
-/// The verdict on operations that break a model. `some` of them are enough to prove it, or nearly enough.
-fn proof(
+/// Returns a `no` with a minimized proof. The operations in `subset` are enough to prove the violation, or nearly enough.
+fn minimized_no(
     operations: &[Operation],
     initial: &[ValueId],
     model: Model,
-    some: &[Operation],
+    subset: &[Operation],
 ) -> Verdict {
-    Verdict::No(evidence::of_sessions(
+    Verdict::No(evidence::minimal_lines(
         operations,
-        some,
-        &mut proves(initial, model),
+        subset,
+        &mut violation_test(initial, model),
     ))
 }
 
-/// Says whether some operations break a model, until the budget for evidence is spent.
-fn proves(initial: &[ValueId], model: Model) -> impl FnMut(&[Operation]) -> Option<bool> {
+/// Returns a test of whether some operations violate the model. The test gives `None` once the budget for evidence is spent.
+fn violation_test(initial: &[ValueId], model: Model) -> impl FnMut(&[Operation]) -> Option<bool> {
     let mut steps = Steps::new(evidence::STEPS);
-    move |some| is_kept(some, initial, model, &mut steps).map(|is_kept| !is_kept)
+    move |subset| is_satisfied(subset, initial, model, &mut steps).map(|is_satisfied| !is_satisfied)
 }
 
 /// Whether the history certainly does not converge.
-pub(crate) fn is_no(operations: &[Operation], initial: &[ValueId], steps: &mut Steps) -> bool {
-    is_kept(operations, initial, Model::Convergence, steps) == Some(false)
-}
-
-/// Whether the history certainly is not one of a causal memory.
-pub(crate) fn is_no_memory(
+pub(crate) fn is_violated(
     operations: &[Operation],
     initial: &[ValueId],
     steps: &mut Steps,
 ) -> bool {
-    is_kept(operations, initial, Model::Memory, steps) == Some(false)
+    is_satisfied(operations, initial, Model::Convergence, steps) == Some(false)
+}
+
+/// Whether the history certainly is not one of a causal memory.
+pub(crate) fn violates_memory(
+    operations: &[Operation],
+    initial: &[ValueId],
+    steps: &mut Steps,
+) -> bool {
+    is_satisfied(operations, initial, Model::Memory, steps) == Some(false)
 }
 
 /// Whether the history keeps a model; `None` if the budget is too small.
-fn is_kept(
+fn is_satisfied(
     operations: &[Operation],
     initial: &[ValueId],
     model: Model,
     steps: &mut Steps,
 ) -> Option<bool> {
-    let is_kept = Search::of(operations, initial, model)?.is_kept(steps);
-    (is_kept || !steps.is_spent()).then_some(is_kept)
+    let is_satisfied = Search::new(operations, initial, model)?.is_satisfied(steps);
+    (is_satisfied || !steps.is_spent()).then_some(is_satisfied)
 }
 
-/// What an operation saw.
+/// Where the value that an operation saw came from.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Source {
     Initial,
@@ -161,12 +169,12 @@ enum Source {
     Of(usize),
 }
 
-/// The result of following what is known.
-enum Known {
-    /// It leads to a contradiction.
-    No,
-    /// It explains every operation.
-    Yes,
+/// The result of propagating the assumed sources.
+enum Propagation {
+    /// The sources contradict each other.
+    Conflict,
+    /// The sources explain every operation.
+    Complete,
     /// This node may have seen one of several writes. The likeliest is the last.
     Open(usize, Vec<Source>),
 }
@@ -177,26 +185,26 @@ struct Search<'a> {
     model: Model,
     /// A node near the last contradiction.
     suspect: Option<usize>,
-    /// By node, what the search assumes that it saw.
+    /// For each node, what the search assumes that it saw.
     sources: Vec<Option<Source>>,
     /// The nodes whose source is assumed, in order.
-    taken: Vec<usize>,
-    /// By node, in how many contradictions it had a part.
+    assumed: Vec<usize>,
+    /// For each node, in how many contradictions it had a part.
     weights: Vec<u32>,
 }
 
 /// A choice that the search made, with what is left to try.
 struct Choice {
     /// How many sources were assumed before.
-    taken: usize,
+    assumed: usize,
     node: usize,
-    left: Vec<Source>,
+    untried: Vec<Source>,
 }
 
 impl<'a> Search<'a> {
     /// `None` if it would need too much memory.
-    fn of(operations: &[Operation], initial: &'a [ValueId], model: Model) -> Option<Self> {
-        let graph = Graph::of(operations);
+    fn new(operations: &[Operation], initial: &'a [ValueId], model: Model) -> Option<Self> {
+        let graph = Graph::new(operations);
         (graph.size() <= WORDS_MAX).then(|| Search {
             sources: vec![None; graph.nodes.len()],
             weights: vec![0; graph.nodes.len()],
@@ -204,33 +212,35 @@ impl<'a> Search<'a> {
             initial,
             model,
             suspect: None,
-            taken: Vec::new(),
+            assumed: Vec::new(),
         })
     }
 
-    fn is_kept(&mut self, steps: &mut Steps) -> bool {
+    fn is_satisfied(&mut self, steps: &mut Steps) -> bool {
         let mut choices: Vec<Choice> = Vec::new();
-        let (mut contradictions, mut patience) = (0, FIRST_PATIENCE);
+        let (mut contradictions, mut restart_limit) = (0, FIRST_RESTART_LIMIT);
         loop {
-            let (node, mut left) = match self.follow(steps) {
+            let (node, mut untried) = match self.propagate(steps) {
                 _ if steps.is_spent() => return false,
-                Known::Yes => return true,
-                Known::Open(node, left) => {
-                    if choices.is_empty() && self.guess(steps) {
+                Propagation::Complete => return true,
+                Propagation::Open(node, untried) => {
+                    if choices.is_empty() && self.try_likeliest(steps) {
                         return true;
                     }
-                    (node, left)
+                    (node, untried)
                 }
-                Known::No => {
+                Propagation::Conflict => {
                     // Goes back to the last choice with something left to try.
-                    let tried = choices.iter().rposition(|choice| !choice.left.is_empty());
+                    let tried = choices
+                        .iter()
+                        .rposition(|choice| !choice.untried.is_empty());
                     let Some(tried) = tried else { return false };
                     self.weights[choices[choices.len() - 1].node] += 1;
                     contradictions += 1;
-                    // To begin anew must not cost more than the contradictions did.
-                    if contradictions > patience + choices.len() {
-                        (contradictions, patience) = (0, patience + patience / 2);
-                        self.forget(choices[0].taken);
+                    // A restart must not cost more than the contradictions did.
+                    if contradictions > restart_limit + choices.len() {
+                        (contradictions, restart_limit) = (0, restart_limit + restart_limit / 2);
+                        self.retract(choices[0].assumed);
                         choices.clear();
                         continue;
                     }
@@ -238,84 +248,86 @@ impl<'a> Search<'a> {
                     let Some(choice) = choices.pop() else {
                         return false;
                     };
-                    self.forget(choice.taken);
-                    (choice.node, choice.left)
+                    self.retract(choice.assumed);
+                    (choice.node, choice.untried)
                 }
             };
-            let next = left.pop();
+            let next = untried.pop();
             choices.push(Choice {
-                taken: self.taken.len(),
+                assumed: self.assumed.len(),
                 node,
-                left,
+                untried,
             });
             if let Some(next) = next {
-                self.take(node, next);
+                self.assume(node, next);
             }
         }
     }
 
-    fn take(&mut self, node: usize, source: Source) {
+    fn assume(&mut self, node: usize, source: Source) {
         self.sources[node] = Some(source);
-        self.taken.push(node);
+        self.assumed.push(node);
     }
 
-    fn forget(&mut self, taken: usize) {
-        for node in self.taken.drain(taken..) {
+    fn retract(&mut self, assumed: usize) {
+        for node in self.assumed.drain(assumed..) {
             self.sources[node] = None;
         }
     }
 
     /// Sets every source that can only be one, until all others have a choice or there is a contradiction.
-    fn follow(&mut self, steps: &mut Steps) -> Known {
+    fn propagate(&mut self, steps: &mut Steps) -> Propagation {
         loop {
             let edges = edges(&self.sources);
             let Some(pasts) = self.graph.pasts(&edges, steps) else {
-                return Known::No;
+                return Propagation::Conflict;
             };
             if !self.is_consistent(&pasts, edges, steps) {
-                return Known::No;
+                return Propagation::Conflict;
             }
             let mut open: Option<usize> = None;
-            let taken = self.taken.len();
-            for node in self.asked() {
-                match self.possible(&pasts, node, 2, steps).as_slice() {
+            let assumed = self.assumed.len();
+            for node in self.unresolved() {
+                match self.candidates(&pasts, node, 2, steps).as_slice() {
                     [] => {
                         self.suspect = Some(node);
                         self.weights[node] += 1;
-                        return Known::No;
+                        return Propagation::Conflict;
                     }
-                    [only] => self.take(node, *only),
+                    [only] => self.assume(node, *only),
                     _ if open.is_some_and(|open| self.weights[open] >= self.weights[node]) => {}
                     _ => open = Some(node),
                 }
                 if steps.is_spent() {
-                    return Known::No;
+                    return Propagation::Conflict;
                 }
             }
-            if self.taken.len() == taken {
-                return open.map_or(Known::Yes, |node| {
-                    let mut possible = self.possible(&pasts, node, usize::MAX, steps);
-                    possible.reverse();
-                    Known::Open(node, possible)
+            if self.assumed.len() == assumed {
+                return open.map_or(Propagation::Complete, |node| {
+                    let mut candidates = self.candidates(&pasts, node, usize::MAX, steps);
+                    candidates.reverse();
+                    Propagation::Open(node, candidates)
                 });
             }
         }
     }
 
     /// The operations that saw something, if it is not known what.
-    fn asked(&self) -> Vec<usize> {
+    fn unresolved(&self) -> Vec<usize> {
         let mut is_seen = vec![false; self.sources.len()];
         for source in self.sources.iter().flatten() {
             if let Source::Of(write) = source {
                 is_seen[*write] = true;
             }
         }
-        let is_asked = |node: &usize| {
+        let is_unresolved = |node: &usize| {
             let operation = &self.graph.nodes[*node];
-            let may_be = operation.ends.is_some() || is_seen[*node];
-            may_be && self.sources[*node].is_none() && !matches!(operation.action, Action::Write(_))
+            let took_effect = operation.ends.is_some() || is_seen[*node];
+            took_effect
+                && self.sources[*node].is_none()
+                && !matches!(operation.action, Action::Write(_))
         };
-        (0..self.sources.len()).filter(is_asked).collect()
+        (0..self.sources.len()).filter(is_unresolved).collect()
     }
 
     /// Whether the assumed sources agree with each other.
@@ -333,9 +345,12 @@ impl<'a> Search<'a> {
         }
         for (node, source) in self.sources.iter().enumerate() {
             let Some(source) = source else { continue };
-            for write in graph.last_writes(pasts, graph.end_of_step(node), graph.nodes[node].key.0)
-            {
-                steps.take(1);
+            for write in graph.last_writes(
+                pasts,
+                graph.end_of_transaction(node),
+                graph.nodes[node].key.0,
+            ) {
+                steps.spend(1);
                 match source {
                     Source::Initial => return false,
                     Source::Of(seen) if *seen == write => {}
@@ -347,42 +362,34 @@ impl<'a> Search<'a> {
         graph.order(&edges).is_some()
     }
 
-    /// What a node may have seen, according to the known "happened before". It returns at most `most` sources, the
+    /// What a node may have seen, according to the known "happened before". Returns at most `max` sources, the
     /// likeliest first.
-    fn possible(&self, pasts: &Pasts, node: usize, most: usize, steps: &mut Steps) -> Vec<Source> {
+    fn candidates(&self, pasts: &Pasts, node: usize, max: usize, steps: &mut Steps) -> Vec<Source> {
         let graph = &self.graph;
         let operation = &graph.nodes[node];
         let key = operation.key.0;
-        let lasts: Vec<usize> = graph.last_writes(pasts, node, key).collect();
-        let mut possible = Vec::new();
+        let last_writes: Vec<usize> = graph.last_writes(pasts, node, key).collect();
+        let mut candidates = Vec::new();
         for write in graph.seen_by(node) {
-            if possible.len() == most {
-                return possible;
+            if candidates.len() == max {
+                return candidates;
             }
-            steps.take(1 + lasts.len() as u64);
+            steps.spend(1 + last_writes.len() as u64);
             let is_overwritten =
                 |last: &usize| *last != write && graph.is_before(pasts, write, *last);
-            if !graph.is_before(pasts, node, write) && !lasts.iter().any(is_overwritten) {
-                possible.push(Source::Of(write));
+            if !graph.is_before(pasts, node, write) && !last_writes.iter().any(is_overwritten) {
+                candidates.push(Source::Of(write));
             }
         }
-        if lasts.is_empty() && self.shows(operation, self.initial[key as usize]) {
-            possible.push(Source::Initial);
+        if last_writes.is_empty() && operation.action.can_observe(self.initial[key as usize]) {
+            candidates.push(Source::Initial);
         }
-        possible
-    }
-
-    fn shows(&self, operation: &Operation, value: ValueId) -> bool {
-        match operation.action {
-            Action::Read(seen) | Action::Swap(seen, _) => seen == value,
-            Action::NoSwap(not) => not != value,
-            Action::Write(_) => false,
-        }
+        candidates
     }
 
     /// Assumes the likeliest source for each operation, by time, and checks whether these agree.
-    fn guess(&mut self, steps: &mut Steps) -> bool {
-        let taken = self.taken.len();
+    fn try_likeliest(&mut self, steps: &mut Steps) -> bool {
+        let assumed = self.assumed.len();
         let mut order: Vec<usize> = (0..self.sources.len()).collect();
         order.sort_by_key(|node| {
             let operation = &self.graph.nodes[*node];
@@ -391,16 +398,16 @@ impl<'a> Search<'a> {
                 _ => (operation.begins, 0),
             }
         });
-        let asked = self.asked();
+        let unresolved = self.unresolved();
         let mut pasts = self.graph.no_pasts();
         for node in order {
             if let Some(before) = self.graph.before(node) {
                 self.graph.inherit(&mut pasts, before, node);
             }
-            if asked.binary_search(&node).is_ok()
-                && let Some(source) = self.possible(&pasts, node, 1, steps).first()
+            if unresolved.binary_search(&node).is_ok()
+                && let Some(source) = self.candidates(&pasts, node, 1, steps).first()
             {
-                self.take(node, *source);
+                self.assume(node, *source);
             }
             if let Some(Source::Of(write)) = self.sources[node] {
                 self.graph.inherit(&mut pasts, write, node);
@@ -409,10 +416,10 @@ impl<'a> Search<'a> {
                 break;
             }
         }
-        if matches!(self.follow(steps), Known::Yes) {
+        if matches!(self.propagate(steps), Propagation::Complete) {
             return true;
         }
-        self.forget(taken);
+        self.retract(assumed);
         false
     }
 }

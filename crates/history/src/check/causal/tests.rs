@@ -145,7 +145,7 @@ fn with_wrong_clocks(seed: u64, operations: u32) -> History {
         one.begins += 10_000 * one.session.0;
         one.ends = one.ends.map(|ends| ends + 10_000 * one.session.0);
     }
-    history.operations.sort_by_key(Operation::order);
+    history.operations.sort_by_key(Operation::sort_key);
     history
 }
 
@@ -181,8 +181,8 @@ fn a_contradiction_after_many_choices_is_found() {
             ends: Some(line),
         });
     }
-    for is_no in [causal::is_no, causal::is_no_memory] {
-        assert!(is_no(
+    for is_violated in [causal::is_violated, causal::violates_memory] {
+        assert!(is_violated(
             &history.operations,
             &history.initial,
             &mut Steps::new(1_000_000)

@@ -1,70 +1,80 @@
-//! A quick depth-first search for an order. Most histories have one, and it is seldom far from the likeliest guess.
+//! A quick depth-first search for a linearization of one key. Most histories have one, and it is seldom far from the likeliest
+//! guess.
 //!
-//! The search makes the same moves as the [`frontier`](super::frontier), but follows only one configuration at a time. It can only
-//! say `yes`, so it may skip whatever is unlikely to help.
+//! The search makes the same moves as the [`frontier`](super::frontier), but follows only one configuration at a time. It can
+//! only say `yes`, so it may skip whatever is unlikely to help.
 //!
-//! A state from which it went back is not tried again, unless operations of unknown outcome were lacking there, and more of
-//! those are left now.
+//! An operation is *pending* from its invocation until it is linearized, and *due* when it returns while pending. Equal
+//! operations of unknown outcome form a *class*. A state from which the search backtracked is not tried again, unless it failed
+//! for lack of operations of some classes, and more of those are left now.
 
 use std::cmp::Reverse;
 use std::ops::Range;
 
 use crate::check::linearizable::timeline::{OPEN, Timeline};
-use crate::check::mixed;
-use crate::proof::minimize::found;
+use crate::check::splitmix64;
 use crate::{Action, Operation, Steps, ValueId};
 
 /// How many states the search may enter for each event that it has reached.
 const STATES_PER_EVENT: usize = 48;
-/// How many failed states it remembers, at most.
+/// How many failed states the search remembers, at most.
 const FAILURES_MAX: usize = 1 << 16;
 /// How many pending operations and moves all states of the path may have together.
 const ENTRIES_MAX: usize = 1 << 23;
-/// How many values it follows back through swaps of unknown outcome.
+/// How many values the search follows back through swaps of unknown outcome.
 const WANTED_MAX: usize = 16;
 
-/// The places of the operations in an order that explains them; `None` says nothing.
+/// Returns the indices of the operations in an order that explains them. `None` is inconclusive.
 pub(super) fn order(
     operations: &[Operation],
     timeline: &Timeline,
     initial: ValueId,
     steps: &mut Steps,
 ) -> Option<Vec<usize>> {
-    let mut descent = Descent::of(operations, timeline);
-    let mut next = descent.advanced(State::first(initial));
+    let mut descent = Descent::new(operations, timeline);
+    let mut state = descent.advance(State::first(initial));
     let (mut farthest, mut entered) = (0, 0);
-    while next.place < timeline.events.len() {
-        (farthest, entered) = (next.place.max(farthest), entered + 1);
-        let work = descent.pending.len() - next.pending + std::mem::take(&mut descent.compared) / 8;
+    while state.position < timeline.events.len() {
+        (farthest, entered) = (state.position.max(farthest), entered + 1);
+        let work =
+            descent.pending.len() - state.pending + std::mem::take(&mut descent.compared) / 8;
         let is_full = descent.pending.len() + descent.moves.len() > ENTRIES_MAX;
-        if !steps.take(4 + work as u64) || is_full || entered / STATES_PER_EVENT > farthest {
+        if !steps.spend(4 + work as u64) || is_full || entered / STATES_PER_EVENT > farthest {
             return None;
         }
-        descent.enter(next);
-        next = descent.next()?;
+        descent.enter(state);
+        state = descent.make_next_move()?;
     }
     descent.order.sort_by_key(|(rank, _)| *rank);
-    Some(descent.order.iter().map(|(_, place)| *place).collect())
+    Some(descent.order.iter().map(|(_, index)| *index).collect())
 }
 
-/// A moment at which an operation returns that is not in order yet. That operation is *due*.
+/// The search's state at an event at which an operation is due.
 #[derive(Clone, Copy)]
 struct State {
     /// How many events of the timeline are over.
-    place: usize,
+    position: usize,
     value: ValueId,
-    /// The place at which the last write was put in order, and its rank there.
-    covered: (usize, usize),
-    /// Where its pending operations begin in the list of all.
+    last_write: LastWrite,
+    /// Where its pending operations begin in the list that all states of [`Descent`] share.
     pending: usize,
+}
+
+/// When the last write was linearized.
+#[derive(Clone, Copy, Default)]
+struct LastWrite {
+    /// The position in the timeline.
+    position: usize,
+    /// The rank just before the write, for the writes that it overwrote.
+    rank: usize,
 }
 
 impl State {
     fn first(value: ValueId) -> Self {
         State {
-            place: 0,
+            position: 0,
             value,
-            covered: (0, 0),
+            last_write: LastWrite::default(),
             pending: 0,
         }
     }
@@ -74,9 +84,11 @@ impl State {
 struct Branch {
     state: State,
     hash: u64,
-    /// The lengths of the lists of pending and of ordered operations in this state.
-    lengths: (usize, usize),
-    /// Where its moves begin in the list of all.
+    /// The length of [`Descent::pending`] in this state.
+    pending_len: usize,
+    /// The length of [`Descent::order`] in this state.
+    order_len: usize,
+    /// Where its moves begin in the list that all states of [`Descent`] share.
     moves: usize,
     /// The class that the current move has used.
     used: Option<usize>,
@@ -86,21 +98,21 @@ struct Branch {
 
 #[derive(Clone, Copy)]
 enum Move {
-    /// Puts this pending operation in order.
+    /// Linearizes this pending operation.
     Pending(usize),
     /// Puts the due write directly before the last write.
     Overwritten,
-    /// Puts the next operation of this class in order.
+    /// Linearizes the next operation of this class.
     Unknown(usize),
     /// Looks for moves that need operations of unknown outcome.
-    More,
+    ExpandUnknown,
 }
 
 /// Equal writes, or equal swaps, of unknown outcome.
 struct Class {
     to: ValueId,
     from: Option<ValueId>,
-    /// The places in [`Descent::unknown`] of those that are not used.
+    /// The indices in [`Descent::unknown`] of those that are not used.
     left: Range<usize>,
 }
 
@@ -123,33 +135,33 @@ struct Descent<'a> {
     /// By the bit of a class, how many operations were used.
     used: [u32; 64],
     path: Vec<Branch>,
-    /// For each state of the path, the operations that were invoked and are not in order.
+    /// For each state of the path, the operations that were invoked and are not linearized.
     pending: Vec<usize>,
     /// For each state of the path, what is left to try, the likeliest last.
     moves: Vec<Move>,
-    /// The operations that are in order, each with its rank.
+    /// The operations that are linearized, each with its rank.
     order: Vec<(usize, usize)>,
-    /// A hash table that forgets an entry if another one needs its place.
+    /// A hash table that forgets an entry if another one needs its slot.
     failures: Vec<Failure>,
-    /// Room for the values that may help.
+    /// A reusable buffer for the values that may help.
     wanted: Vec<ValueId>,
-    /// Room for the pending operations that may come next.
+    /// A reusable buffer for the pending operations that may come next.
     likely: Vec<usize>,
-    /// How many pairs of pending operations it has compared since that work was last counted.
+    /// How many pairs of pending operations were compared since that work was last counted.
     compared: usize,
 }
 
 impl<'a> Descent<'a> {
-    fn of(operations: &'a [Operation], timeline: &'a Timeline) -> Self {
-        let open = (0..operations.len()).filter(|place| timeline.spans[*place].1 == OPEN);
-        let open = open.filter_map(|place| {
-            let kind = (operations[place].wrote()?, found(&operations[place]));
-            (Some(kind.0) != kind.1).then_some((kind, timeline.spans[place].0, place))
+    fn new(operations: &'a [Operation], timeline: &'a Timeline) -> Self {
+        let open = (0..operations.len()).filter(|index| timeline.spans[*index].ends == OPEN);
+        let open = open.filter_map(|index| {
+            let (to, from) = (operations[index].wrote()?, operations[index].expected());
+            (Some(to) != from).then_some(((to, from), timeline.spans[index].begins, index))
         });
         let mut open: Vec<_> = open.collect();
         open.sort_unstable();
         let mut end = 0;
-        let classes = open.chunk_by(|one, next| one.0 == next.0).map(|equal| {
+        let classes = open.chunk_by(|a, b| a.0 == b.0).map(|equal| {
             let (to, from) = equal[0].0;
             end += equal.len();
             let left = end - equal.len()..end;
@@ -160,7 +172,7 @@ impl<'a> Descent<'a> {
             operations,
             timeline,
             classes: classes.collect(),
-            unknown: open.iter().map(|(.., place)| *place).collect(),
+            unknown: open.iter().map(|(.., index)| *index).collect(),
             used: [0; 64],
             path: Vec::new(),
             pending: Vec::new(),
@@ -173,50 +185,51 @@ impl<'a> Descent<'a> {
         }
     }
 
-    /// Goes on in time until an operation is due. Whatever fits the value and changes nothing is put in order.
-    fn advanced(&mut self, mut state: State) -> State {
-        while let Some(&(place, is_return)) = self.timeline.events.get(state.place) {
+    /// Advances until an operation is due. Whatever fits the value and changes nothing is linearized.
+    fn advance(&mut self, mut state: State) -> State {
+        while let Some(&(index, is_return)) = self.timeline.events.get(state.position) {
             self.compared += (self.pending.len() - state.pending) / 8;
-            if is_return && self.pending[state.pending..].contains(&place) {
+            if is_return && self.pending[state.pending..].contains(&index) {
                 break;
             }
-            if !is_return && self.timeline.spans[place].1 != OPEN {
-                self.offer(place, state.value);
+            if !is_return && self.timeline.spans[index].ends != OPEN {
+                self.offer(index, state.value);
             }
-            state.place += 1;
+            state.position += 1;
         }
         state
     }
 
-    fn offer(&mut self, place: usize, value: ValueId) {
-        let changes_nothing = match self.operations[place].action {
+    /// Linearizes an operation if it fits `value` and changes nothing. Otherwise the operation stays pending.
+    fn offer(&mut self, index: usize, value: ValueId) {
+        let changes_nothing = match self.operations[index].action {
             Action::Read(seen) => seen == value,
             Action::Swap(from, to) => from == value && to == value,
             Action::NoSwap(not) => not != value,
             Action::Write(_) => false,
         };
         if changes_nothing {
-            self.put(place)
+            self.linearize(index)
         } else {
-            self.pending.push(place)
+            self.pending.push(index)
         }
     }
 
-    /// Ranks leave a gap before each operation, for overwritten writes.
-    fn put(&mut self, place: usize) {
-        self.order.push((2 * self.order.len() + 1, place));
+    /// Appends an operation to the order. Ranks leave a gap before each operation, for overwritten writes.
+    fn linearize(&mut self, index: usize) {
+        self.order.push((2 * self.order.len() + 1, index));
     }
 
     /// Adds a state to the path, unless it is known to fail.
     fn enter(&mut self, state: State) {
         let pending = self.pending[state.pending..].iter();
-        let pending =
-            pending.map(|place| 2 * *place as u64 + u64::from(self.is_covered(*place, &state)));
-        let now = (state.place as u64) << 32 | u64::from(state.value.0);
-        let hash = pending.fold(mixed(now), |hash, next| mixed(hash ^ next));
+        let pending = pending
+            .map(|index| 2 * *index as u64 + u64::from(self.may_be_overwritten(*index, &state)));
+        let now = (state.position as u64) << 32 | u64::from(state.value.0);
+        let hash = pending.fold(splitmix64(now), |hash, next| splitmix64(hash ^ next));
         let failure = self.failures[hash as usize & (self.failures.len() - 1)];
         if failure.hash == hash
-            && self.used_of(failure.lacking) >= failure.used
+            && self.count_used(failure.lacking) >= failure.used
             && let Some(branch) = self.path.last_mut()
         {
             branch.lacking |= failure.lacking;
@@ -225,7 +238,8 @@ impl<'a> Descent<'a> {
         self.path.push(Branch {
             state,
             hash,
-            lengths: (self.pending.len(), self.order.len()),
+            pending_len: self.pending.len(),
+            order_len: self.order.len(),
             moves: self.moves.len(),
             used: None,
             lacking: 0,
@@ -233,13 +247,13 @@ impl<'a> Descent<'a> {
         self.add_moves(&state);
     }
 
-    /// Whether it is a write that may count as overwritten.
-    fn is_covered(&self, place: usize, state: &State) -> bool {
-        matches!(self.operations[place].action, Action::Write(_))
-            && self.timeline.spans[place].0 as usize <= state.covered.0
+    /// Whether the operation is a write that may count as overwritten.
+    fn may_be_overwritten(&self, index: usize, state: &State) -> bool {
+        matches!(self.operations[index].action, Action::Write(_))
+            && self.timeline.spans[index].begins as usize <= state.last_write.position
     }
 
-    fn used_of(&self, mut classes: u64) -> u32 {
+    fn count_used(&self, mut classes: u64) -> u32 {
         let mut used = 0;
         while classes != 0 {
             used += self.used[classes.trailing_zeros() as usize];
@@ -250,22 +264,24 @@ impl<'a> Descent<'a> {
 
     /// Adds the moves of the pending operations.
     fn add_moves(&mut self, state: &State) {
-        let (due, _) = self.timeline.events[state.place];
+        let (due, _) = self.timeline.events[state.position];
         let operations = self.operations;
         let pending = &self.pending[state.pending..];
         self.wanted.clear();
         let mut wants_any = false;
-        for operation in pending.iter().map(|place| &operations[*place]) {
+        for operation in pending.iter().map(|index| &operations[*index]) {
             wants_any |= matches!(operation.action, Action::NoSwap(_));
-            let new = found(operation).filter(|value| !self.wanted.contains(value));
+            let new = operation
+                .expected()
+                .filter(|value| !self.wanted.contains(value));
             self.wanted.extend(new);
         }
-        let ends = |place: usize| self.timeline.spans[place].1;
+        let ends = |index: usize| self.timeline.spans[index].ends;
         self.likely.clear();
-        for &place in pending {
-            let action = operations[place].action;
+        for &index in pending {
+            let action = operations[index].action;
             let is_move = match action {
-                Action::Write(to) => place == due || wants_any || self.wanted.contains(&to),
+                Action::Write(to) => index == due || wants_any || self.wanted.contains(&to),
                 Action::Swap(from, _) => from == state.value,
                 Action::Read(_) | Action::NoSwap(_) => false,
             };
@@ -274,28 +290,28 @@ impl<'a> Descent<'a> {
                 match self
                     .likely
                     .iter_mut()
-                    .find(|it| operations[**it].action == action)
+                    .find(|other| operations[**other].action == action)
                 {
-                    Some(equal) if ends(place) < ends(*equal) => *equal = place,
+                    Some(equal) if ends(index) < ends(*equal) => *equal = index,
                     Some(_) => {}
-                    None => self.likely.push(place),
+                    None => self.likely.push(index),
                 }
             }
         }
         self.compared += pending.len() * (self.wanted.len() + self.likely.len());
-        self.likely.sort_unstable_by_key(|place| {
-            let operation = &operations[*place];
+        self.likely.sort_unstable_by_key(|index| {
+            let operation = &operations[*index];
             // A swap may not get another chance.
-            let is_swap = found(operation).is_some();
-            let helps = |value| fits(operations[due].action, value);
-            let is_direct = *place == due || operation.wrote().is_some_and(helps);
-            (is_swap, is_direct, Reverse(ends(*place)))
+            let is_swap = operation.expected().is_some();
+            let helps = |value| operations[due].action.can_observe(value);
+            let is_direct = *index == due || operation.wrote().is_some_and(helps);
+            (is_swap, is_direct, Reverse(ends(*index)))
         });
-        self.moves.push(Move::More);
+        self.moves.push(Move::ExpandUnknown);
         self.moves
             .extend(self.likely.iter().copied().map(Move::Pending));
         let last = self.moves.len() - 1;
-        if self.is_covered(due, state) {
+        if self.may_be_overwritten(due, state) {
             let is_first = self.needed_next(state) == Some(state.value);
             self.moves
                 .insert(last + usize::from(is_first), Move::Overwritten);
@@ -304,16 +320,16 @@ impl<'a> Descent<'a> {
 
     /// The value that the next operation needs, among those that are invoked soon.
     fn needed_next(&self, state: &State) -> Option<ValueId> {
-        let soon = self.timeline.events[state.place..].iter().take(16);
-        let mut known =
-            soon.filter(|(place, is_return)| !is_return && self.timeline.spans[*place].1 != OPEN);
-        known.find_map(|(place, _)| found(&self.operations[*place]))
+        let soon = self.timeline.events[state.position..].iter().take(16);
+        let mut known = soon
+            .filter(|(index, is_return)| !is_return && self.timeline.spans[*index].ends != OPEN);
+        known.find_map(|(index, _)| self.operations[*index].expected())
     }
 
     /// Adds the moves that lead to a wanted value with operations of unknown outcome. Returns the classes that are lacking.
-    fn add_more(&mut self, state: &State) -> u64 {
-        let (due, _) = self.timeline.events[state.place];
-        let action = |place: &usize| self.operations[*place].action;
+    fn add_unknown_moves(&mut self, state: &State) -> u64 {
+        let (due, _) = self.timeline.events[state.position];
+        let action = |index: &usize| self.operations[*index].action;
         let pending = &self.pending[state.pending..];
         let (wanted, first) = (&mut self.wanted, self.moves.len());
         let add = |wanted: &mut Vec<ValueId>, value| {
@@ -324,12 +340,12 @@ impl<'a> Descent<'a> {
         let is_invoked = |class: &Class| {
             let next = class.left.clone().next();
             next.is_some_and(|next| {
-                self.timeline.spans[self.unknown[next]].0 as usize <= state.place
+                self.timeline.spans[self.unknown[next]].begins as usize <= state.position
             })
         };
         wanted.clear();
-        for place in [&due].into_iter().chain(pending) {
-            match action(place) {
+        for index in [&due].into_iter().chain(pending) {
+            match action(index) {
                 Action::Read(value) | Action::Swap(value, _) => add(wanted, value),
                 Action::NoSwap(_) => (self.classes.iter().take(4 * WANTED_MAX))
                     .filter(|class| class.from.is_none_or(|from| from == state.value))
@@ -337,13 +353,14 @@ impl<'a> Descent<'a> {
                 Action::Write(_) => {}
             }
         }
-        let (direct, mut at, mut lacking) = (wanted.len(), 0, 0);
-        while let Some(&value) = wanted.get(at) {
+        let (direct, mut cursor, mut lacking) = (wanted.len(), 0, 0);
+        while let Some(&value) = wanted.get(cursor) {
             let writes = pending
                 .iter()
-                .filter(|it| action(it) == Action::Write(value));
-            let writes = writes.filter(|_| at >= direct);
-            self.moves.extend(writes.map(|place| Move::Pending(*place)));
+                .filter(|index| action(index) == Action::Write(value));
+            if cursor >= direct {
+                self.moves.extend(writes.map(|index| Move::Pending(*index)));
+            }
             let from = self.classes.partition_point(|class| class.to < value);
             let count = self.classes[from..].partition_point(|class| class.to == value);
             // Swaps come first, because a write is of more use later.
@@ -355,80 +372,83 @@ impl<'a> Descent<'a> {
                     _ => self.moves.push(Move::Unknown(number)),
                 }
             }
-            at += 1;
+            cursor += 1;
         }
         self.moves[first..].reverse();
         lacking
     }
 
-    /// Makes the next move that is left on the path; `None` if there is none.
-    fn next(&mut self) -> Option<State> {
+    /// Makes the next move that is left on the path, and backtracks if necessary; `None` if there is none.
+    fn make_next_move(&mut self) -> Option<State> {
         loop {
             let depth = self.path.len().checked_sub(1)?;
             let branch = &mut self.path[depth];
-            let (state, lengths) = (branch.state, branch.lengths);
-            self.pending.truncate(lengths.0);
-            self.order.truncate(lengths.1);
+            let state = branch.state;
+            self.pending.truncate(branch.pending_len);
+            self.order.truncate(branch.order_len);
             if let Some(class) = branch.used.take() {
                 self.classes[class].left.start -= 1;
                 self.used[class % 64] -= 1;
             }
-            let is_left = self.moves.len() > branch.moves;
-            let place = match self.moves.pop_if(|_| is_left) {
-                Some(Move::Pending(place)) => place,
+            let has_moves = self.moves.len() > branch.moves;
+            let index = match self.moves.pop_if(|_| has_moves) {
+                Some(Move::Pending(index)) => index,
                 Some(Move::Unknown(class)) => {
                     branch.used = Some(class);
                     self.used[class % 64] += 1;
                     self.unknown[self.classes[class].left.next()?]
                 }
                 Some(Move::Overwritten) => {
-                    let (due, _) = self.timeline.events[state.place];
-                    self.order.push((state.covered.1, due));
-                    return Some(self.without(due, state));
+                    let (due, _) = self.timeline.events[state.position];
+                    self.order.push((state.last_write.rank, due));
+                    return Some(self.state_after(due, state));
                 }
-                Some(Move::More) => {
-                    let lacking = self.add_more(&state);
+                Some(Move::ExpandUnknown) => {
+                    let lacking = self.add_unknown_moves(&state);
                     self.path[depth].lacking |= lacking;
                     continue;
                 }
                 None => {
-                    self.go_back();
+                    self.backtrack();
                     continue;
                 }
             };
-            let operation = &self.operations[place];
-            let covered = match operation.action {
-                Action::Write(_) => (state.place, 2 * self.order.len()),
-                _ => state.covered,
+            let operation = &self.operations[index];
+            let last_write = match operation.action {
+                Action::Write(_) => LastWrite {
+                    position: state.position,
+                    rank: 2 * self.order.len(),
+                },
+                _ => state.last_write,
             };
             let state = State {
                 value: operation.wrote()?,
-                covered,
+                last_write,
                 ..state
             };
-            self.put(place);
-            return Some(self.without(place, state));
+            self.linearize(index);
+            return Some(self.state_after(index, state));
         }
     }
 
-    /// The next state, after an operation was put in order.
-    fn without(&mut self, done: usize, state: State) -> State {
+    /// The next state, after an operation was linearized.
+    fn state_after(&mut self, done: usize, state: State) -> State {
         let pending = self.pending.len();
-        for at in state.pending..pending {
-            if self.pending[at] != done {
-                self.offer(self.pending[at], state.value);
+        for cursor in state.pending..pending {
+            if self.pending[cursor] != done {
+                self.offer(self.pending[cursor], state.value);
             }
         }
-        self.advanced(State { pending, ..state })
+        self.advance(State { pending, ..state })
     }
 
-    fn go_back(&mut self) {
+    fn backtrack(&mut self) {
         if let Some(Branch { hash, lacking, .. }) = self.path.pop() {
-            let (used, at) = (
-                self.used_of(lacking),
+            let (used, slot) = (
+                self.count_used(lacking),
                 hash as usize & (self.failures.len() - 1),
             );
-            self.failures[at] = Failure {
+            self.failures[slot] = Failure {
                 hash,
                 lacking,
                 used,
@@ -437,14 +457,5 @@ impl<'a> Descent<'a> {
                 branch.lacking |= lacking;
             }
         }
-    }
-}
-
-/// Whether an operation can see this value.
-fn fits(action: Action, value: ValueId) -> bool {
-    match action {
-        Action::Read(seen) | Action::Swap(seen, _) => seen == value,
-        Action::NoSwap(not) => not != value,
-        Action::Write(_) => false,
     }
 }

@@ -1,9 +1,10 @@
-//! What a key can hold at each moment, and a proof that begins at one.
+//! Tracks the states that a key can be in over time, to find a short proof of a violation that begins in the middle of the
+//! history.
 //!
 //! If an operation needs what a second one left, and that one needs what a third one left, the proof would go back to
 //! the start. A lock is like this. Instead, this module follows all states that the operations can have left so far,
-//! up to the first operation that fits none. Then it goes back to a moment at which only one value is possible. From
-//! there on, a few operations are enough.
+//! up to the first operation that fits none (the *misfit*). Then it goes back to a moment at which only one value is possible.
+//! From there on, a few operations are enough.
 //!
 //! A state includes the operations that had to take effect by then, and no others. So every order of the whole
 //! history goes through one of the states. A write or swap of unknown outcome may take effect any number of times:
@@ -11,7 +12,7 @@
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
-use crate::check::linearizable::timeline::{OPEN, Timeline};
+use crate::check::linearizable::timeline::{OPEN, Span, Timeline};
 use crate::{Action, Operation, ValueId};
 
 /// How many operations may be pending at once.
@@ -28,20 +29,20 @@ type State = (ValueId, u64);
 #[derive(Clone)]
 struct Moment {
     /// How many events of the timeline are over.
-    place: u32,
+    position: u32,
     /// Each state, with the operation that left the value.
     states: BTreeMap<State, Option<usize>>,
     /// The values that the key can have held since the event before.
     held: BTreeSet<ValueId>,
-    /// By slot, the pending operation.
+    /// For each slot, the pending operation.
     slots: Vec<Option<usize>>,
 }
 
-/// What is needed for a proof that begins at a moment.
-pub(super) struct Since {
+/// The starting point of a proof that begins at some moment.
+pub(super) struct ProofStart {
     /// What the key holds then.
     pub(super) value: ValueId,
-    /// The operation that left it there; `None` if it was there from the start.
+    /// The operation that wrote that value; `None` for the initial value.
     pub(super) left_by: Option<usize>,
     /// The operations to explain from then on. If one may have taken effect before, its outcome counts as unknown
     /// here.
@@ -50,14 +51,14 @@ pub(super) struct Since {
 
 /// The first operation that fits none of the states before it.
 pub(super) struct Misfit {
-    /// The operation.
+    /// The operation's index.
     pub(super) operation: usize,
     /// What the key can have held when it took effect.
     pub(super) possible: Vec<ValueId>,
     /// The last moments before it returned, the latest first.
     moments: VecDeque<Moment>,
-    /// The place of its return.
-    place: u32,
+    /// The position of its return in the timeline.
+    position: u32,
 }
 
 /// Follows the states up to the first operation that fits none. `None` if too much is possible, or if all fit.
@@ -66,45 +67,48 @@ pub(super) fn misfit(
     timeline: &Timeline,
     initial: ValueId,
 ) -> Option<Misfit> {
-    let mut at = Moment {
-        place: 0,
+    let mut current = Moment {
+        position: 0,
         states: BTreeMap::from([((initial, 0), None)]),
         held: BTreeSet::new(),
         slots: Vec::new(),
     };
     // The operations of unknown outcome that can change the value, one of each kind.
-    let mut open: Vec<usize> = Vec::new();
+    let mut unknown: Vec<usize> = Vec::new();
     let mut moments = VecDeque::new();
     for (operation, is_return) in &timeline.events {
-        at.held = at.states.keys().map(|(value, _)| *value).collect();
-        moments.push_front(at.clone());
+        current.held = current.states.keys().map(|(value, _)| *value).collect();
+        moments.push_front(current.clone());
         moments.truncate(MOMENTS_MAX);
-        at.place += 1;
-        match is_return {
-            true => {
-                at.returned(operations, *operation, &open)?;
-                if at.states.is_empty() {
-                    let (begins, _) = timeline.spans[*operation];
-                    let during = moments.iter().take_while(|moment| moment.place >= begins);
-                    let held = during
-                        .chain([&at])
-                        .flat_map(|moment| moment.held.iter().copied());
-                    let possible: BTreeSet<ValueId> = held.collect();
-                    return Some(Misfit {
-                        operation: *operation,
-                        possible: possible.into_iter().collect(),
-                        moments,
-                        place: at.place,
-                    });
-                }
+        current.position += 1;
+        if *is_return {
+            current.returned(operations, *operation, &unknown)?;
+            if current.states.is_empty() {
+                let begins = timeline.spans[*operation].begins;
+                let during = moments
+                    .iter()
+                    .take_while(|moment| moment.position >= begins);
+                let held = during
+                    .chain([&current])
+                    .flat_map(|moment| moment.held.iter().copied());
+                let possible: BTreeSet<ValueId> = held.collect();
+                return Some(Misfit {
+                    operation: *operation,
+                    possible: possible.into_iter().collect(),
+                    moments,
+                    position: current.position,
+                });
             }
-            false if timeline.spans[*operation].1 == OPEN => {
-                let action = operations[*operation].action;
-                if open.iter().all(|other| operations[*other].action != action) {
-                    open.push(*operation);
-                }
+        } else if timeline.spans[*operation].ends == OPEN {
+            let action = operations[*operation].action;
+            if unknown
+                .iter()
+                .all(|other| operations[*other].action != action)
+            {
+                unknown.push(*operation);
             }
-            false => at.invoked(operations, *operation)?,
+        } else {
+            current.invoked(operations, *operation)?;
         }
     }
     None
@@ -116,8 +120,8 @@ impl Misfit {
         &self,
         operations: &[Operation],
         timeline: &Timeline,
-    ) -> impl Iterator<Item = Since> {
-        let since = |moment: &Moment| moment.since(operations, timeline, self.place);
+    ) -> impl Iterator<Item = ProofStart> {
+        let since = |moment: &Moment| moment.since(operations, timeline, self.position);
         self.moments.iter().filter_map(since)
     }
 }
@@ -135,7 +139,7 @@ impl Moment {
         let states = std::mem::take(&mut self.states);
         let states = states.into_iter();
         self.states = states
-            .map(|(state, by)| (self.settled(operations, state), by))
+            .map(|(state, writer)| (self.settled(operations, state), writer))
             .collect();
         Some(())
     }
@@ -145,7 +149,7 @@ impl Moment {
         &mut self,
         operations: &[Operation],
         operation: usize,
-        open: &[usize],
+        unknown: &[usize],
     ) -> Option<()> {
         let slot = self
             .slots
@@ -154,20 +158,20 @@ impl Moment {
         let mut queue: Vec<(State, Option<usize>)> =
             std::mem::take(&mut self.states).into_iter().collect();
         let mut seen: BTreeSet<State> = queue.iter().map(|(state, _)| *state).collect();
-        while let Some(((value, done), by)) = queue.pop() {
+        while let Some(((value, done), writer)) = queue.pop() {
             if done >> slot & 1 == 1 {
                 let state = (value, done & !(1 << slot));
-                self.states.entry(state).or_insert(by);
+                self.states.entry(state).or_insert(writer);
                 continue;
             }
             let pending = self.slots.iter().zip(0..);
             let pending = pending.filter_map(|(operation, slot)| Some(((*operation)?, 1 << slot)));
             let pending = pending.filter(|(_, bit)| done & bit == 0);
-            for (next, bit) in pending.chain(open.iter().map(|operation| (*operation, 0))) {
-                let Some(left) = left(operations[next].action, value) else {
+            for (next, bit) in pending.chain(unknown.iter().map(|operation| (*operation, 0))) {
+                let Some(next_value) = value_after(operations[next].action, value) else {
                     continue;
                 };
-                let state = self.settled(operations, (left, done | bit));
+                let state = self.settled(operations, (next_value, done | bit));
                 if seen.insert(state) {
                     queue.push((state, Some(next)));
                 }
@@ -181,12 +185,12 @@ impl Moment {
         Some(())
     }
 
-    /// The same state after the pending operations that fit it and change nothing.
+    /// Returns the state after the pending operations that fit it and change nothing.
     fn settled(&self, operations: &[Operation], (value, mut done): State) -> State {
         for (slot, operation) in self.slots.iter().enumerate() {
             if operation.is_some_and(|operation| {
                 let action = operations[operation].action;
-                !matches!(action, Action::Write(_)) && left(action, value) == Some(value)
+                !matches!(action, Action::Write(_)) && value_after(action, value) == Some(value)
             }) {
                 done |= 1 << slot;
             }
@@ -194,8 +198,13 @@ impl Moment {
         (value, done)
     }
 
-    /// What a proof has to explain from here to a later place. `None` unless exactly one value is possible here.
-    fn since(&self, operations: &[Operation], timeline: &Timeline, upto: u32) -> Option<Since> {
+    /// What a proof has to explain from here to a later position. `None` unless exactly one value is possible here.
+    fn since(
+        &self,
+        operations: &[Operation],
+        timeline: &Timeline,
+        until: u32,
+    ) -> Option<ProofStart> {
         let ((value, _), left_by) = self.states.first_key_value()?;
         if self.states.keys().any(|(other, _)| other != value) {
             return None;
@@ -204,20 +213,20 @@ impl Moment {
             .states
             .keys()
             .fold(u64::MAX, |all, (_, done)| all & done);
-        let in_some = self.states.keys().fold(0, |some, (_, done)| some | done);
-        let mut since = Since {
+        let in_some = self.states.keys().fold(0, |union, (_, done)| union | done);
+        let mut since = ProofStart {
             value: *value,
             left_by: *left_by,
             operations: Vec::new(),
         };
-        for (place, (begins, ends)) in timeline.spans.iter().enumerate() {
-            let slot = self.slots.iter().position(|slot| *slot == Some(place));
+        for (index, Span { begins, ends }) in timeline.spans.iter().enumerate() {
+            let slot = self.slots.iter().position(|slot| *slot == Some(index));
             let has = |done: u64| slot.is_some_and(|slot| done >> slot & 1 == 1);
-            let mut operation = operations[place];
-            if *begins > upto || *ends <= self.place || has(in_all) {
+            let mut operation = operations[index];
+            if *begins > until || *ends <= self.position || has(in_all) {
                 continue;
             }
-            if *ends > upto || has(in_some) {
+            if *ends > until || has(in_some) {
                 operation.ends = None;
             }
             if operation.ends.is_some() || operation.wrote().is_some() {
@@ -229,7 +238,7 @@ impl Moment {
 }
 
 /// What a key holds after an operation that finds `value`; `None` if it can't have found that.
-fn left(action: Action, value: ValueId) -> Option<ValueId> {
+fn value_after(action: Action, value: ValueId) -> Option<ValueId> {
     match action {
         Action::Write(value) => Some(value),
         Action::Read(seen) => (seen == value).then_some(value),

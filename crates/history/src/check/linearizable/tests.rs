@@ -6,7 +6,7 @@ use todc_utils::specifications::Specification;
 
 use crate::check::linearizable;
 use crate::check::linearizable::timeline::{Timeline, Turns};
-use crate::check::linearizable::{Judged, descent, frontier};
+use crate::check::linearizable::{KeyVerdict, descent, frontier};
 use crate::tests::definitions::{
     Agreement, Sort, Store, by_coarse_clock, by_pairs, is_linearizable, only, random_history,
     stored,
@@ -113,7 +113,7 @@ fn what_too_few_configurations_decide_is_right() {
         };
         let history = random_history(random, sort);
         let operations = &history.operations;
-        let timeline = Timeline::of(operations, Turns::All);
+        let timeline = Timeline::new(operations, Turns::All);
         // Otherwise the timeline would be too strict.
         if timeline.turns > 1 {
             return;
@@ -121,12 +121,12 @@ fn what_too_few_configurations_decide_is_right() {
         let mut steps = Steps::new(1_000_000);
         let initial = history.initial[0];
         let is_kept = match frontier::judge_from(1, operations, &timeline, initial, &mut steps) {
-            Judged::Yes(order) => {
+            KeyVerdict::Yes(order) => {
                 replay_places(&history, &order);
                 true
             }
-            Judged::No(_) => false,
-            Judged::Unknown => return,
+            KeyVerdict::No(_) => false,
+            KeyVerdict::Unknown => return,
         };
         decided[usize::from(is_kept)] += 1;
         assert_eq!(is_kept, is_linearizable(&history), "{operations:#?}");
@@ -167,14 +167,14 @@ fn the_descent_finds_nearly_every_order_and_the_frontier_denies_none() {
         };
         let history = stored(case, store);
         let (operations, initial) = (&history.operations, history.initial[0]);
-        let timeline = Timeline::of(operations, Turns::All);
+        let timeline = Timeline::new(operations, Turns::All);
         let steps = &mut Steps::new(10_000_000);
         let order = descent::order(operations, &timeline, initial, steps);
         order
             .iter()
             .for_each(|order| replay_places(&history, order));
         match frontier::judge(operations, &timeline, initial, steps) {
-            Judged::Yes(other) => {
+            KeyVerdict::Yes(other) => {
                 replay_places(&history, &other);
                 *(if order.is_some() {
                     &mut found
@@ -182,7 +182,7 @@ fn the_descent_finds_nearly_every_order_and_the_frontier_denies_none() {
                     &mut missed
                 }) += 1;
             }
-            Judged::No(_) if order.is_none() => denied += 1,
+            KeyVerdict::No(_) if order.is_none() => denied += 1,
             other => panic!("{other:?} of {operations:#?}"),
         }
     });
@@ -257,7 +257,7 @@ fn it_agrees_with_the_checker_of_wing_gong_and_lowe() {
         if history.operations.is_empty() {
             return;
         }
-        let timeline = Timeline::of(&history.operations, Turns::All);
+        let timeline = Timeline::new(&history.operations, Turns::All);
         if timeline.turns > 1 {
             return;
         }
@@ -321,7 +321,7 @@ fn it_agrees_with_the_tester_of_a_model_checker() {
             ..Sort::of(case, (2, 5))
         };
         let history = random_history(random, sort);
-        let timeline = Timeline::of(&history.operations, Turns::All);
+        let timeline = Timeline::new(&history.operations, Turns::All);
         if timeline.turns > 1 {
             return;
         }

@@ -1,4 +1,4 @@
-//! Invocations and returns in one order, without ties.
+//! Puts the invocations and returns of operations in one total order, although their times may be equal.
 //!
 //! Two operations touch if one returns at the very moment when the other is invoked. They overlap, unless they
 //! belong to one session. A session takes a *turn* if it returns from one operation and begins the next at the
@@ -9,7 +9,7 @@
 use crate::Operation;
 use crate::check::touching::touching;
 
-/// The return of an operation that never returned.
+/// The return position of an operation that never returned.
 pub(crate) const OPEN: u32 = u32::MAX;
 
 /// Whose turns count if several sessions take one at the same moment.
@@ -23,103 +23,122 @@ pub(crate) enum Turns {
     Only(usize),
 }
 
+/// Where an operation is in a timeline.
+#[derive(Clone, Copy)]
+pub(crate) struct Span {
+    pub(crate) begins: u32,
+    /// [`OPEN`] if the operation never returned.
+    pub(crate) ends: u32,
+}
+
 /// Invocations and returns in one order.
 pub(crate) struct Timeline {
-    /// By operation, the places of its invocation and its return; `OPEN` if it has none.
-    pub(crate) spans: Vec<(u32, u32)>,
-    /// By place, from 1, the operation and whether it returns.
+    /// For each operation, the positions of its invocation and its return.
+    pub(crate) spans: Vec<Span>,
+    /// The events in order: an operation's index, and whether the event is its return. Positions count from 1.
     pub(crate) events: Vec<(usize, bool)>,
     /// The largest number of sessions that take a turn at one moment. If it is 0 or 1, the timeline is
     /// exact.
     pub(crate) turns: usize,
 }
 
-/// The first events of a moment: invocations that follow no return of their session at that moment.
+/// The rank of the first events of a moment: invocations that follow no return of their session at that moment.
 const FIRST: u32 = 0;
-/// The last events of a moment: returns that no invocation of their session follows at that moment.
+/// The rank of the last events of a moment: returns that no invocation of their session follows at that moment.
 const LAST: u32 = u32::MAX;
 
-/// Between them come the turns: the return of the previous operation of a session, and then the
-/// invocation of the next one. Both get their places from the next one's place in the list.
-fn turn(place: usize) -> (u32, u32) {
-    let place = u32::try_from(place).unwrap_or(u32::MAX / 4);
-    (2 * place + 1, 2 * place + 2)
+/// The ranks of a turn, between [`FIRST`] and [`LAST`]: for the return of a session's previous operation, and for the
+/// invocation of its next one, which has this index.
+fn turn_ranks(index: usize) -> (u32, u32) {
+    let index = u32::try_from(index).unwrap_or(u32::MAX / 4);
+    (2 * index + 1, 2 * index + 2)
 }
 
 impl Timeline {
-    /// The timeline of operations that are in the order of a history.
-    pub(crate) fn of(operations: &[Operation], turns: Turns) -> Self {
+    /// The timeline of operations that are sorted by invocation, as in a `History`.
+    pub(crate) fn new(operations: &[Operation], turns: Turns) -> Self {
         // Each event is one number, which sorts faster: its moment, whether it is a return, and its operation.
         const RETURNS: u64 = 1 << 31;
         let mut events = Vec::with_capacity(2 * operations.len());
-        for (operation, place) in operations.iter().zip(0..) {
-            events.push(u64::from(operation.begins) << 32 | place);
-            events.extend((operation.ends).map(|ends| u64::from(ends) << 32 | RETURNS | place));
+        for (operation, index) in operations.iter().zip(0..) {
+            events.push(u64::from(operation.begins) << 32 | index);
+            events.extend((operation.ends).map(|ends| u64::from(ends) << 32 | RETURNS | index));
         }
         events.sort_unstable();
         // Whether an invocation and a return have the same moment: from `RETURNS` up, they differ only in that bit.
-        if events.windows(2).any(|two| (two[0] ^ two[1]) >> 31 == 1) {
+        if events.array_windows().any(|[a, b]| (a ^ b) >> 31 == 1) {
             return Self::with_ties(operations, turns);
         }
         let event = |event: u64| ((event % RETURNS) as usize, event & RETURNS != 0);
         Self::of_events(operations.len(), events.into_iter().map(event).collect(), 0)
     }
 
-    /// The same if some operations touch.
+    /// Builds the timeline if some operations touch.
     fn with_ties(operations: &[Operation], turns: Turns) -> Self {
-        let sessions = operations.iter().map(|one| one.session.0 as usize + 1);
-        let mut stands = vec![(FIRST, LAST); operations.len()];
-        let mut most = 0;
-        // By session, when it last took a turn, and its number among the sessions that did so at
+        let sessions = operations.iter().map(|op| op.session.0 as usize + 1);
+        // For each operation, the ranks of its invocation and its return within their moments.
+        let mut ranks = vec![(FIRST, LAST); operations.len()];
+        let mut max_turns = 0;
+        // For each session, when it last took a turn, and its number among the sessions that did so at
         // that moment.
-        let mut went_on: Vec<Option<(u32, usize)>> = vec![None; sessions.max().unwrap_or(0)];
-        let mut latest = (0, 0);
-        for (place, before) in touching(operations).into_iter().enumerate() {
+        let mut last_turns: Vec<Option<(u32, usize)>> = vec![None; sessions.max().unwrap_or(0)];
+        let (mut latest_moment, mut sessions_in_turn) = (0, 0);
+        for (index, before) in touching(operations).into_iter().enumerate() {
             if before.is_empty() {
                 continue;
             }
-            let moment = operations[place].begins;
-            if latest.0 != moment {
-                latest = (moment, 0);
+            let moment = operations[index].begins;
+            if latest_moment != moment {
+                (latest_moment, sessions_in_turn) = (moment, 0);
             }
-            let own = &mut went_on[operations[place].session.0 as usize];
-            let number = match *own {
+            let last_turn = &mut last_turns[operations[index].session.0 as usize];
+            let number = match *last_turn {
                 Some((last, number)) if last == moment => number,
                 _ => {
-                    *own = Some(latest);
-                    latest.1 += 1;
-                    latest.1 - 1
+                    *last_turn = Some((latest_moment, sessions_in_turn));
+                    sessions_in_turn += 1;
+                    sessions_in_turn - 1
                 }
             };
-            most = most.max(latest.1);
+            max_turns = max_turns.max(sessions_in_turn);
             if matches!(turns, Turns::Only(only) if only != number) {
                 continue;
             }
-            let (returns, invokes) = turn(place);
-            stands[place].0 = invokes;
+            let (returns, invokes) = turn_ranks(index);
+            ranks[index].0 = invokes;
             for before in before {
                 // The return must come before the first operation that follows it.
-                stands[before].1 = stands[before].1.min(returns);
+                ranks[before].1 = ranks[before].1.min(returns);
             }
         }
         let mut order: Vec<(u32, u32, usize, bool)> = Vec::new();
-        for (place, operation) in operations.iter().enumerate() {
-            let (invoke, returns) = stands[place];
-            order.push((operation.begins, invoke, place, false));
-            order.extend(operation.ends.map(|ends| (ends, returns, place, true)));
+        for (index, operation) in operations.iter().enumerate() {
+            let (invoke, returns) = ranks[index];
+            order.push((operation.begins, invoke, index, false));
+            order.extend(operation.ends.map(|ends| (ends, returns, index, true)));
         }
         order.sort_unstable();
         let events = order
             .into_iter()
-            .map(|(.., place, is_return)| (place, is_return));
-        Self::of_events(operations.len(), events.collect(), most)
+            .map(|(.., index, is_return)| (index, is_return));
+        Self::of_events(operations.len(), events.collect(), max_turns)
     }
 
     fn of_events(operations: usize, events: Vec<(usize, bool)>, turns: usize) -> Self {
-        let mut spans = vec![(0, OPEN); operations];
-        for (place, (operation, is_return)) in (1..).zip(&events) {
+        let mut spans = vec![
+            Span {
+                begins: 0,
+                ends: OPEN
+            };
+            operations
+        ];
+        for (position, (operation, is_return)) in (1..).zip(&events) {
             let span = &mut spans[*operation];
-            *(if *is_return { &mut span.1 } else { &mut span.0 }) = place;
+            *(if *is_return {
+                &mut span.ends
+            } else {
+                &mut span.begins
+            }) = position;
         }
         Timeline {
             spans,

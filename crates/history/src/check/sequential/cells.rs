@@ -1,4 +1,4 @@
-//! Operations in terms of cells. A cell is a key with a value, and has a number.
+//! Numbers each pair of a key and a value (a *cell*), so that the searches can index arrays by it.
 
 use crate::{Action, Operation, ValueId};
 
@@ -7,12 +7,12 @@ use crate::{Action, Operation, ValueId};
 pub(super) struct Cells {
     pub(super) saw: Option<usize>,
     pub(super) wrote: Option<usize>,
-    pub(super) shuns: Option<usize>,
+    pub(super) excludes: Option<usize>,
 }
 
 impl Cells {
-    /// The cells of each operation, the one that each key holds at first, and how many there are.
-    pub(super) fn of(
+    /// Returns the cells of each operation, each key's initial cell, and the number of distinct cells.
+    pub(super) fn new(
         operations: &[Operation],
         initial: &[ValueId],
     ) -> (Vec<Self>, Vec<usize>, usize) {
@@ -22,27 +22,35 @@ impl Cells {
             Action::Swap(from, to) => [Some(from), Some(to), None],
             Action::NoSwap(value) => [None, None, Some(value)],
         };
-        let first = || (0..).zip(initial.iter().copied());
-        let mut all: Vec<(u32, ValueId)> = first().collect();
-        for one in operations {
-            all.extend(values(one).iter().flatten().map(|it| (one.key.0, *it)));
+        let initial_pairs = || (0..).zip(initial.iter().copied());
+        let mut all: Vec<(u32, ValueId)> = initial_pairs().collect();
+        for op in operations {
+            all.extend(values(op).iter().flatten().map(|value| (op.key.0, *value)));
         }
         all.sort_unstable();
         all.dedup();
-        let cell = |of: (u32, ValueId)| all.partition_point(|other| *other < of);
-        let cells = operations.iter().map(|one| {
-            let [saw, wrote, shuns] = values(one).map(|value| Some(cell((one.key.0, value?))));
-            Cells { saw, wrote, shuns }
+        let cell = |pair: (u32, ValueId)| all.partition_point(|other| *other < pair);
+        let cells = operations.iter().map(|op| {
+            let [saw, wrote, excludes] = values(op).map(|value| Some(cell((op.key.0, value?))));
+            Cells {
+                saw,
+                wrote,
+                excludes,
+            }
         });
-        (cells.collect(), first().map(cell).collect(), all.len())
+        (
+            cells.collect(),
+            initial_pairs().map(cell).collect(),
+            all.len(),
+        )
     }
 
     /// Whether the cell that its key holds explains what the operation saw.
     pub(super) fn fits(self, held: usize) -> bool {
-        self.saw.is_none_or(|saw| saw == held) && self.shuns != Some(held)
+        self.saw.is_none_or(|saw| saw == held) && self.excludes != Some(held)
     }
 
-    /// Whether it fits, and only looks.
+    /// Whether the operation fits the held cell and leaves it unchanged.
     pub(super) fn changes_nothing(self, held: usize) -> bool {
         self.fits(held) && (self.wrote.is_none() || self.wrote == self.saw)
     }

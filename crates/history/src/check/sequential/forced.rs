@@ -1,4 +1,4 @@
-//! Which operations must come before which others in every order.
+//! Infers the edges that every sequentially consistent order must contain, and finds a cycle among them if there is one.
 //!
 //! If an operation can have seen only one write, it comes after that write. Any other write to the key that comes
 //! before the operation also comes before the write that it saw. Any that comes after that write also comes after the
@@ -8,10 +8,10 @@ use crate::check::graph::{Graph, Pasts};
 use crate::check::lists::Lists;
 use crate::{Action, Operation, Steps, ValueId};
 
-/// The result of following what was seen.
+/// The result of the inference.
 pub(super) enum Forced {
     /// Something must come before itself. These operations show it, perhaps with more than are needed.
-    Circle(Vec<Operation>),
+    Cycle(Vec<Operation>),
     /// These edges are certain, in addition to the order of each session.
     Edges(Graph, Vec<(usize, usize)>),
 }
@@ -25,69 +25,71 @@ pub(super) struct Edge {
     reader: usize,
 }
 
-/// How many words the vectors of pasts may take.
+/// How many 32-bit words the vector clocks may take.
 pub(super) const WORDS_MAX: usize = 64 << 20;
 
-/// How many paths of a circle are explained even if no steps are left.
-const WAYS_MIN: usize = 20;
+/// How many paths of a cycle are explained even if no steps are left.
+const PATHS_MIN: usize = 20;
 
-/// What an operation saw.
+/// Where the value that an operation saw came from: the initial value, or the write of a node.
 #[derive(Clone, Copy)]
 pub(super) enum Source {
     Initial,
     Of(usize),
 }
 
-pub(super) fn follow(operations: &[Operation], initial: &[ValueId], steps: &mut Steps) -> Forced {
-    let graph = Graph::of(operations);
+/// Adds inferred edges in rounds, until there is a cycle, a round adds nothing, or the budget is spent.
+pub(super) fn infer(operations: &[Operation], initial: &[ValueId], steps: &mut Steps) -> Forced {
+    let graph = Graph::new(operations);
     if graph.size() > WORDS_MAX {
         return Forced::Edges(graph, Vec::new());
     }
-    let mut following = Following::of(graph);
-    if let Some(node) = following.saw(initial) {
-        return Forced::Circle(vec![following.graph.nodes[node]]);
+    let mut inference = Inference::new(graph);
+    if let Some(node) = inference.resolve_sources(initial) {
+        return Forced::Cycle(vec![inference.graph.nodes[node]]);
     }
     loop {
-        let pairs = following.pairs();
-        let Some(pasts) = following.graph.pasts(&pairs, steps) else {
-            return Forced::Circle(following.circle(&pairs, steps));
+        let pairs = inference.pairs();
+        let Some(pasts) = inference.graph.pasts(&pairs, steps) else {
+            return Forced::Cycle(inference.cycle(&pairs, steps));
         };
         let known = pairs.len();
-        following.add(&pasts, steps);
-        if following.edges.len() == known || steps.is_spent() {
-            return Forced::Edges(following.graph, pairs);
+        inference.infer_edges(&pasts, steps);
+        if inference.edges.len() == known || steps.is_spent() {
+            return Forced::Edges(inference.graph, pairs);
         }
     }
 }
 
-/// Operations that no causal order explains, perhaps with more than are needed. It finds them only if there is no
+/// Returns operations that no causal order explains, perhaps more than are needed. Finds them only if there is no
 /// choice in what they saw.
-pub(crate) fn without_causes(
+pub(crate) fn causal_cycle(
     operations: &[Operation],
     initial: &[ValueId],
     steps: &mut Steps,
 ) -> Option<Vec<Operation>> {
-    let mut following = Following::of(Graph::of(operations));
-    if following.graph.size() > WORDS_MAX {
+    let mut inference = Inference::new(Graph::new(operations));
+    if inference.graph.size() > WORDS_MAX {
         return None;
     }
-    if let Some(node) = following.saw(initial) {
-        return Some(vec![following.graph.nodes[node]]);
+    if let Some(node) = inference.resolve_sources(initial) {
+        return Some(vec![inference.graph.nodes[node]]);
     }
-    let pairs = following.pairs();
-    if let Some(pasts) = following.graph.pasts(&pairs, steps) {
-        following.add_causes(&pasts);
+    let pairs = inference.pairs();
+    if let Some(pasts) = inference.graph.pasts(&pairs, steps) {
+        inference.add_convergence_edges(&pasts);
     }
-    let pairs = following.pairs();
-    match following.graph.order(&pairs) {
+    let pairs = inference.pairs();
+    match inference.graph.order(&pairs) {
         Some(_) => None,
-        None => Some(following.circle(&pairs, steps)),
+        None => Some(inference.cycle(&pairs, steps)),
     }
 }
 
-pub(super) struct Following {
+/// The graph, and the edges that were inferred so far.
+pub(super) struct Inference {
     pub(super) graph: Graph,
-    /// By node, what it saw, if there is only one possibility.
+    /// For each node, what it saw, if there is only one possibility.
     pub(super) sources: Vec<Option<Source>>,
     pub(super) edges: Vec<Edge>,
     /// How many edges there were when each round began. The edges before the first round lead from a write to an
@@ -95,9 +97,9 @@ pub(super) struct Following {
     rounds: Vec<usize>,
 }
 
-impl Following {
-    pub(super) fn of(graph: Graph) -> Self {
-        Following {
+impl Inference {
+    pub(super) fn new(graph: Graph) -> Self {
+        Inference {
             sources: vec![None; graph.nodes.len()],
             edges: Vec::new(),
             rounds: Vec::new(),
@@ -107,7 +109,7 @@ impl Following {
 
     /// Adds the edges of causal convergence. If other writes happened before an operation, they come before the write
     /// that it saw. If it saw the initial value, no write may have happened before it.
-    fn add_causes(&mut self, pasts: &Pasts) {
+    fn add_convergence_edges(&mut self, pasts: &Pasts) {
         let graph = &self.graph;
         let mut edges: Vec<Edge> = Vec::new();
         for (reader, source) in self.sources.iter().enumerate() {
@@ -127,20 +129,20 @@ impl Following {
     }
 
     /// Finds what each operation saw, if there is only one possibility. Returns an operation that has none.
-    pub(super) fn saw(&mut self, initial: &[ValueId]) -> Option<usize> {
+    pub(super) fn resolve_sources(&mut self, initial: &[ValueId]) -> Option<usize> {
         let nodes = &self.graph.nodes;
-        let saw = |node: &usize| nodes[*node].saw().is_some();
-        let mut asked: Vec<usize> = (0..nodes.len()).filter(saw).collect();
-        let mut is_asked = vec![false; nodes.len()];
-        while let Some(node) = asked.pop() {
+        let is_reader = |node: &usize| nodes[*node].saw().is_some();
+        let mut stack: Vec<usize> = (0..nodes.len()).filter(is_reader).collect();
+        let mut is_queued = vec![false; nodes.len()];
+        while let Some(node) = stack.pop() {
             let operation = self.graph.nodes[node];
             let (Action::Read(value) | Action::Swap(value, _)) = operation.action else {
                 continue;
             };
-            match source(&self.graph, node, value, initial) {
-                Found::Nothing => return Some(node),
-                Found::Several => {}
-                Found::One(source) => {
+            match find_source(&self.graph, node, value, initial) {
+                Candidates::Nothing => return Some(node),
+                Candidates::Several => {}
+                Candidates::One(source) => {
                     self.sources[node] = Some(source);
                     let Source::Of(write) = source else { continue };
                     let reader = node;
@@ -151,9 +153,9 @@ impl Following {
                     });
                     // The write was seen, so it happened. If it is a swap, it saw something, too.
                     if self.graph.nodes[write].ends.is_none()
-                        && !std::mem::replace(&mut is_asked[write], true)
+                        && !std::mem::replace(&mut is_queued[write], true)
                     {
-                        asked.push(write);
+                        stack.push(write);
                     }
                 }
             }
@@ -166,13 +168,13 @@ impl Following {
     }
 
     /// Adds the edges that follow from what was seen.
-    fn add(&mut self, pasts: &Pasts, steps: &mut Steps) {
+    fn infer_edges(&mut self, pasts: &Pasts, steps: &mut Steps) {
         let graph = &self.graph;
         let mut edges: Vec<Edge> = Vec::new();
         for (reader, source) in self.sources.iter().enumerate() {
             let key = graph.nodes[reader].key.0;
             let mut after = |write: usize, edges: &mut Vec<Edge>| {
-                steps.take(1);
+                steps.spend(1);
                 if write != reader && !graph.is_before(pasts, reader, write) {
                     let (from, to) = (reader, write);
                     edges.push(Edge { from, to, reader });
@@ -204,108 +206,108 @@ impl Following {
         self.edges.extend(edges);
     }
 
-    /// The operations of a circle, and those that its edges depend on. If the steps run out, some of the latter are missing.
-    fn circle(&self, pairs: &[(usize, usize)], steps: &mut Steps) -> Vec<Operation> {
-        let mut is_in = vec![false; self.graph.nodes.len()];
+    /// The operations of a cycle, and those that its edges depend on. If the steps run out, some of the latter are missing.
+    fn cycle(&self, pairs: &[(usize, usize)], steps: &mut Steps) -> Vec<Operation> {
+        let mut is_included = vec![false; self.graph.nodes.len()];
         // Paths that still have to be explained, each only by edges of earlier rounds.
-        let mut ways: Vec<(usize, usize, usize)> = Vec::new();
-        let start = self.graph.on_circle(pairs);
-        ways.extend(start.map(|node| (node, node, self.edges.len())));
-        let mut shown = ways.clone();
+        let mut paths: Vec<(usize, usize, usize)> = Vec::new();
+        let start = self.graph.node_on_cycle(pairs);
+        paths.extend(start.map(|node| (node, node, self.edges.len())));
+        let mut requested = paths.clone();
         // Each path takes a pass over the whole history.
-        while let Some((from, to, upto)) = ways.pop()
-            && (!steps.is_spent() || shown.len() - ways.len() <= WAYS_MIN)
+        while let Some((from, to, edge_count)) = paths.pop()
+            && (!steps.is_spent() || requested.len() - paths.len() <= PATHS_MIN)
         {
-            for (node, edge) in self.way(from, to, upto, steps) {
-                is_in[node] = true;
+            for (node, edge) in self.path(from, to, edge_count, steps) {
+                is_included[node] = true;
                 let Some(edge) = edge else { continue };
                 let Edge { from, to, reader } = self.edges[edge];
-                is_in[from] = true;
-                is_in[reader] = true;
+                is_included[from] = true;
+                is_included[reader] = true;
                 let round = self.rounds.iter().rfind(|round| **round <= edge);
                 let Some(round) = round else { continue };
                 let seen = self.sources[reader];
                 if let Some(Source::Of(seen)) = seen {
-                    is_in[seen] = true;
-                    let why = if reader == from {
+                    is_included[seen] = true;
+                    let premise = if reader == from {
                         (seen, to, *round)
                     } else {
                         (from, reader, *round)
                     };
-                    if !shown.contains(&why) {
-                        shown.push(why);
-                        ways.push(why);
+                    if !requested.contains(&premise) {
+                        requested.push(premise);
+                        paths.push(premise);
                     }
                 }
             }
         }
-        let nodes = self.graph.nodes.iter().zip(is_in);
+        let nodes = self.graph.nodes.iter().zip(is_included);
         nodes
-            .filter_map(|(node, is_in)| is_in.then_some(*node))
+            .filter_map(|(node, is_included)| is_included.then_some(*node))
             .collect()
     }
 
     /// The nodes of a shortest path that uses only the first `upto` edges. Each has the edge that led to it, or
     /// `None` if that was the order of its session.
-    pub(super) fn way(
+    pub(super) fn path(
         &self,
         from: usize,
         to: usize,
-        upto: usize,
+        edge_count: usize,
         steps: &mut Steps,
     ) -> Vec<(usize, Option<usize>)> {
         let count = self.graph.nodes.len();
         // These numbers are small types, because a large history has millions of them.
-        let own = (0..count).filter_map(|node| {
+        let session_edges = (0..count).filter_map(|node| {
             let before = self.graph.before(node)?;
             Some((before, (node as u32, None)))
         });
-        let edges = self.edges[..upto].iter().zip(0_u32..);
-        let edges = edges.map(|(edge, place)| (edge.from, (edge.to as u32, Some(place))));
-        let next = Lists::of(count, own.chain(edges));
-        steps.take((count + upto) as u64);
-        let mut came: Vec<Option<(u32, Option<u32>)>> = vec![None; count];
+        let edges = self.edges[..edge_count].iter().zip(0_u32..);
+        let edges = edges.map(|(edge, index)| (edge.from, (edge.to as u32, Some(index))));
+        let next = Lists::new(count, session_edges.chain(edges));
+        steps.spend((count + edge_count) as u64);
+        let mut predecessors: Vec<Option<(u32, Option<u32>)>> = vec![None; count];
         let mut queue = vec![from];
-        let mut at = 0;
-        while at < queue.len() && came[to].is_none() {
-            for (node, edge) in next.get(queue[at]) {
+        let mut cursor = 0;
+        while cursor < queue.len() && predecessors[to].is_none() {
+            for (node, edge) in next.get(queue[cursor]) {
                 let node = *node as usize;
-                if came[node].is_none() {
-                    came[node] = Some((queue[at] as u32, *edge));
+                if predecessors[node].is_none() {
+                    predecessors[node] = Some((queue[cursor] as u32, *edge));
                     queue.push(node);
                 }
             }
-            at += 1;
+            cursor += 1;
         }
-        let mut way = Vec::new();
+        let mut path = Vec::new();
         let mut node = to;
-        while let Some((before, edge)) = came[node] {
-            way.push((node, edge.map(|edge| edge as usize)));
+        while let Some((before, edge)) = predecessors[node] {
+            path.push((node, edge.map(|edge| edge as usize)));
             node = before as usize;
             if node == from {
                 break;
             }
         }
-        way.push((from, None));
-        way
+        path.push((from, None));
+        path
     }
 }
 
-enum Found {
+enum Candidates {
     Nothing,
     One(Source),
     Several,
 }
 
 /// What a node can have seen.
-fn source(graph: &Graph, node: usize, value: ValueId, initial: &[ValueId]) -> Found {
+fn find_source(graph: &Graph, node: usize, value: ValueId, initial: &[ValueId]) -> Candidates {
     let key = graph.nodes[node].key.0;
     let first = (initial[key as usize] == value).then_some(Source::Initial);
     let writers = graph.writers(key, value).filter(|write| *write != node);
     let mut sources = first.into_iter().chain(writers.map(Source::Of));
     match (sources.next(), sources.next()) {
-        (None, _) => Found::Nothing,
-        (Some(source), None) => Found::One(source),
-        _ => Found::Several,
+        (None, _) => Candidates::Nothing,
+        (Some(source), None) => Candidates::One(source),
+        _ => Candidates::Several,
     }
 }

@@ -1,4 +1,5 @@
-//! An order without a search, if all written values differ. It takes O(n log n), however many sessions there are.
+//! Builds a sequentially consistent order without a search, if all written values differ. Takes O(n log n), however many
+//! sessions there are.
 //!
 //! A write and the reads that saw it are a cluster. The clusters of a key are put in the order that the sessions demand,
 //! and otherwise in that of their times. With one key, this finds an order if there is one. With several, it is a guess.
@@ -9,36 +10,39 @@ use std::collections::BinaryHeap;
 use crate::check::lists::Lists;
 use crate::{Action, KeyId, Operation, ValueId};
 
-/// The lines in an order that explains them; `None` says nothing.
+/// Returns the operations' lines in an order that explains them; `None` is inconclusive.
 pub(crate) fn guessed_order(operations: &[Operation], initial: &[ValueId]) -> Option<Vec<u32>> {
     let count = operations.len();
     let cluster_of = clusters(operations, initial)?;
+    // For each cluster, the earliest return and the latest invocation of its operations.
     let mut zones = vec![(u32::MAX, 0); count + initial.len()];
     for (operation, cluster) in operations.iter().zip(&cluster_of) {
         let (first_end, last_begin) = &mut zones[*cluster];
         *first_end = operation.ends.unwrap_or(u32::MAX).min(*first_end);
         *last_begin = operation.begins.max(*last_begin);
     }
-    let of_keys = in_sessions(operations, |one| (one.session.0, one.key.0)).into_iter();
-    let of_keys = of_keys.map(|(from, to)| (cluster_of[from], cluster_of[to]));
-    let of_keys: Vec<_> = of_keys.filter(|(from, to)| from != to).collect();
+    // Edges between clusters: a session touches the clusters of a key in their order.
+    let cluster_edges = group_edges(operations, |op| (op.session.0, op.key.0)).into_iter();
+    let cluster_edges = cluster_edges.map(|(from, to)| (cluster_of[from], cluster_of[to]));
+    let cluster_edges: Vec<_> = cluster_edges.filter(|(from, to)| from != to).collect();
     let time = |cluster: usize| zones[cluster].0.min(zones[cluster].1);
-    // By cluster, the write that replaces its value. By key, its last cluster so far.
+    // For each cluster, the write that replaces its value. By key, its last cluster so far.
     let mut next = vec![None; zones.len()];
     let mut last: Vec<usize> = (count..zones.len()).collect();
-    for write in sorted(zones.len(), &of_keys, &time)? {
+    for write in topological_order(zones.len(), &cluster_edges, &time)? {
         if cluster_of.get(write) == Some(&write) {
             let key = operations[write].key.0 as usize;
             next[std::mem::replace(&mut last[key], write)] = Some(write);
         }
     }
-    let mut edges = in_sessions(operations, |one| (one.session.0, 0));
-    for (place, cluster) in cluster_of.into_iter().enumerate() {
-        edges.extend((cluster != place && cluster < count).then_some((cluster, place)));
-        edges.extend(next[cluster].map(|next| (place, next)));
+    // Edges between operations: session order, each write before its reads, and each cluster before the next write.
+    let mut edges = group_edges(operations, |op| (op.session.0, 0));
+    for (index, cluster) in cluster_of.into_iter().enumerate() {
+        edges.extend((cluster != index && cluster < count).then_some((cluster, index)));
+        edges.extend(next[cluster].map(|next| (index, next)));
     }
-    let order = sorted(count, &edges, &|place| operations[place].begins)?;
-    Some(order.iter().map(|place| operations[*place].line).collect())
+    let order = topological_order(count, &edges, &|index| operations[index].begins)?;
+    Some(order.iter().map(|index| operations[*index].line).collect())
 }
 
 /// Whether each read can have seen only one write. With a single key, [`guessed_order`] then finds an order if there is one.
@@ -46,63 +50,63 @@ pub(crate) fn has_unique_values(operations: &[Operation], initial: &[ValueId]) -
     clusters(operations, initial).is_some()
 }
 
-/// By operation, the place of the write of its cluster. The initial values have the places after all operations. `None` if a
-/// value was written twice or never, or if there are swaps.
+/// For each operation, the index of the write of its cluster. The initial values have the indices after all operations. `None`
+/// if a value was written twice or never, or if there are swaps.
 fn clusters(operations: &[Operation], initial: &[ValueId]) -> Option<Vec<usize>> {
     let written = operations.iter().zip(0..);
-    let written = written.filter_map(|(one, place)| Some(((one.key, one.wrote()?), place)));
+    let written = written.filter_map(|(op, index)| Some(((op.key, op.wrote()?), index)));
     let first = (0..).map(KeyId).zip(initial.iter().copied());
     let mut writers: Vec<_> = written.chain(first.zip(operations.len()..)).collect();
     writers.sort_unstable();
-    if writers.windows(2).any(|pair| pair[0].0 == pair[1].0) {
+    if writers.array_windows().any(|[(a, _), (b, _)]| a == b) {
         return None;
     }
-    let cluster = |one: &Operation| {
-        let (Action::Write(value) | Action::Read(value)) = one.action else {
+    let cluster = |op: &Operation| {
+        let (Action::Write(value) | Action::Read(value)) = op.action else {
             return None;
         };
-        let found = writers.binary_search_by_key(&(one.key, value), |(cell, _)| *cell);
+        let found = writers.binary_search_by_key(&(op.key, value), |(cell, _)| *cell);
         Some(writers[found.ok()?].1)
     };
     operations.iter().map(cluster).collect()
 }
 
 /// An edge to each operation from the last one of its group that returned.
-fn in_sessions(
+fn group_edges(
     operations: &[Operation],
     group: fn(&Operation) -> (u32, u32),
 ) -> Vec<(usize, usize)> {
-    let mut places: Vec<_> = operations.iter().map(group).zip(0_usize..).collect();
-    places.sort_unstable();
+    let mut indices: Vec<_> = operations.iter().map(group).zip(0_usize..).collect();
+    indices.sort_unstable();
     let mut edges = Vec::new();
-    for of_one in places.chunk_by(|one, next| one.0 == next.0) {
+    for members in indices.chunk_by(|a, b| a.0 == b.0) {
         let mut last = None;
-        for (_, place) in of_one {
-            edges.extend(last.map(|last| (last, *place)));
-            last = operations[*place].ends.map(|_| *place).or(last);
+        for (_, index) in members {
+            edges.extend(last.map(|last| (last, *index)));
+            last = operations[*index].ends.map(|_| *index).or(last);
         }
     }
     edges
 }
 
-/// The nodes in an order that respects the edges, and otherwise the times. `None` if the edges form a circle.
-fn sorted(
+/// The nodes in an order that respects the edges, and otherwise the times. `None` if the edges form a cycle.
+fn topological_order(
     count: usize,
     edges: &[(usize, usize)],
     time: &dyn Fn(usize) -> u32,
 ) -> Option<Vec<usize>> {
-    let after = Lists::of(count, edges.iter().copied());
-    let mut waits = vec![0_u32; count];
-    edges.iter().for_each(|(_, to)| waits[*to] += 1);
+    let after = Lists::new(count, edges.iter().copied());
+    let mut in_degree = vec![0_u32; count];
+    edges.iter().for_each(|(_, to)| in_degree[*to] += 1);
     let entry = |node: usize| Reverse((time(node), node));
-    let ready = (0..count).filter(|node| waits[*node] == 0);
+    let ready = (0..count).filter(|node| in_degree[*node] == 0);
     let mut ready: BinaryHeap<_> = ready.map(entry).collect();
     let mut order = Vec::new();
     while let Some(Reverse((_, node))) = ready.pop() {
         order.push(node);
         for next in after.get(node) {
-            waits[*next] -= 1;
-            ready.extend((waits[*next] == 0).then(|| entry(*next)));
+            in_degree[*next] -= 1;
+            ready.extend((in_degree[*next] == 0).then(|| entry(*next)));
         }
     }
     (order.len() == count).then_some(order)

@@ -1,4 +1,4 @@
-//! Sessions divided into lanes, so that no lane overlaps with itself.
+//! Divides sessions into lanes, so that no lane overlaps with itself.
 //!
 //! In real time, overlapping operations of one session may take effect in either order. So each session is
 //! divided into lanes. In a lane, each operation begins after the one before it has returned.
@@ -10,34 +10,36 @@ use crate::{Operation, SessionId};
 /// Operations that belong to lanes instead of sessions.
 pub(super) struct Lanes {
     pub(super) operations: Vec<Operation>,
-    /// By lane, its session.
+    /// For each lane, its session.
     sessions: Vec<SessionId>,
 }
 
 impl Lanes {
-    /// Divides the sessions. The operations are in the order of a history.
-    pub(super) fn of(operations: &[Operation]) -> Self {
+    /// Divides the sessions. The operations are sorted by invocation, as in a `History`.
+    pub(super) fn new(operations: &[Operation]) -> Self {
         let mut lanes = Lanes {
             operations: operations.to_vec(),
             sessions: Vec::new(),
         };
-        // By session, its lanes, and when each one is free again.
+        // For each session, its lanes, and when each one is free again.
         let mut free: Vec<Vec<(usize, u32)>> = Vec::new();
         for operation in &mut lanes.operations {
             let session = operation.session;
             if free.len() <= session.0 as usize {
                 free.resize(session.0 as usize + 1, Vec::new());
             }
-            let own = &mut free[session.0 as usize];
-            let found = own.iter().position(|(_, from)| *from <= operation.begins);
-            let place = found.unwrap_or_else(|| {
+            let session_lanes = &mut free[session.0 as usize];
+            let found = session_lanes
+                .iter()
+                .position(|(_, from)| *from <= operation.begins);
+            let index = found.unwrap_or_else(|| {
                 lanes.sessions.push(session);
-                own.push((lanes.sessions.len() - 1, 0));
-                own.len() - 1
+                session_lanes.push((lanes.sessions.len() - 1, 0));
+                session_lanes.len() - 1
             });
             // An operation that never returned does not block its lane.
-            own[place].1 = operation.ends.unwrap_or(own[place].1);
-            operation.session = SessionId(own[place].0 as u32);
+            session_lanes[index].1 = operation.ends.unwrap_or(session_lanes[index].1);
+            operation.session = SessionId(session_lanes[index].0 as u32);
         }
         lanes
     }
@@ -49,11 +51,12 @@ impl Lanes {
         for node in &mut nodes {
             node.session = self.sessions[node.session.0 as usize];
         }
-        let is_lane =
-            |one: usize, other: usize| graph.nodes[one].session == graph.nodes[other].session;
+        let is_same_lane = |a: usize, b: usize| graph.nodes[a].session == graph.nodes[b].session;
         let touching = touching(&nodes).into_iter().enumerate();
         let edges =
             touching.flat_map(|(to, before)| before.into_iter().map(move |from| (from, to)));
-        edges.filter(|(from, to)| !is_lane(*from, *to)).collect()
+        edges
+            .filter(|(from, to)| !is_same_lane(*from, *to))
+            .collect()
     }
 }

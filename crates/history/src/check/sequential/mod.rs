@@ -1,8 +1,9 @@
-//! Sequential consistency: whether one order of all operations, on all keys, explains their results and
+//! Checks sequential consistency: whether one order of all operations, on all keys, explains their results and
 //! keeps each session's own order. Real time does not count.
 //!
 //! This problem is NP-hard. So first [`forced`] finds all pairs of operations whose order is certain. If they form a
-//! circle, no order exists. Then [`replay`] replays the sessions side by side. It respects these pairs and a budget.
+//! cycle, no order exists. Then [`replay`] replays the sessions side by side. It respects these pairs and a budget of
+//! [`Steps`]. Independent [`parts`] of a history are judged one by one.
 //!
 //! Before all that, a [`guess`] or a [`walk`] often finds an order at little cost.
 //!
@@ -11,12 +12,12 @@
 
 use crate::check::sequential::forced::Forced;
 use crate::check::sequential::lanes::Lanes;
-use crate::check::sequential::replay::Pace;
-use crate::check::{Decided, parts};
+use crate::check::sequential::replay::Timing;
+use crate::check::{Decision, parts};
 use crate::proof::evidence;
 use crate::{Action, History, KeyId, Operation, Steps, ValueId, Verdict};
 
-pub(crate) use forced::without_causes;
+pub(crate) use forced::causal_cycle;
 pub(crate) use guess::{guessed_order, has_unique_values};
 pub(crate) use installed::went_back;
 pub(crate) use overwritten::{never_written, overwritten};
@@ -40,10 +41,10 @@ const PATIENCE_DIVISOR: u64 = 2;
 const FORCED_DIVISOR: u64 = 4;
 
 /// Judges the operations of a part, with the initial values of its keys.
-type OfPart<'a, T> = dyn Fn(&[Operation], &[ValueId], &mut Steps) -> T + 'a;
+type PartChecker<'a, T> = dyn Fn(&[Operation], &[ValueId], &mut Steps) -> T + 'a;
 
 /// Judges all operations.
-pub(crate) fn judge(history: &History, steps: &mut Steps) -> Decided {
+pub(crate) fn judge(history: &History, steps: &mut Steps) -> Decision {
     let operations = &history.operations;
     if let Some(surplus) = surplus(operations, &history.initial) {
         let initial = history.initial[surplus.key.0 as usize];
@@ -53,82 +54,90 @@ pub(crate) fn judge(history: &History, steps: &mut Steps) -> Decided {
         history,
         steps,
         &|operations, initial, steps| match find(operations, initial, steps) {
-            Found::Yes(order) => Decided::by(order),
+            Found::Yes(order) => Decision::yes(order),
             Found::Unknown => Verdict::Unknown.into(),
-            Found::No(some) => {
+            Found::No(subset) => {
                 let mut steps = Steps::new(evidence::STEPS);
-                let mut proves = |some: &[Operation]| find(some, initial, &mut steps).is_no();
-                Verdict::No(evidence::of_sessions(operations, &some, &mut proves)).into()
+                let mut proves =
+                    |subset: &[Operation]| find(subset, initial, &mut steps).is_violated();
+                Verdict::No(evidence::minimal_lines(operations, &subset, &mut proves)).into()
             }
         },
     )
 }
 
-/// An order of the lines, if a short [`walk`] finds one.
+/// Returns an order of the operations' lines, if a short [`walk`] finds one.
 pub(crate) fn walked_order(history: &History, steps: u64) -> Option<Vec<u32>> {
     if surplus(&history.operations, &history.initial).is_some() {
         return None;
     }
-    of_all_parts(history, steps, &|operations, initial, steps| {
-        walk::order(operations, initial, short(operations), steps)
+    order_of_all_parts(history, steps, &|operations, initial, steps| {
+        walk::order(operations, initial, short_budget(operations), steps)
     })
 }
 
-/// The same by a short search, or by a walk with all the steps.
+/// Returns an order of the operations' lines, if a short search finds one, or else a walk with all the steps.
 pub(crate) fn short_order(history: &History, steps: u64) -> Option<Vec<u32>> {
-    of_all_parts(history, steps, &|operations, initial, steps| {
-        steps.take(short(operations)).then_some(())?;
-        match find(operations, initial, &mut Steps::new(short(operations))) {
+    order_of_all_parts(history, steps, &|operations, initial, steps| {
+        steps.spend(short_budget(operations)).then_some(())?;
+        match find(
+            operations,
+            initial,
+            &mut Steps::new(short_budget(operations)),
+        ) {
             Found::Yes(order) => Some(order),
             Found::No(_) => None,
-            Found::Unknown => {
-                walk::order(operations, initial, steps.left() / PATIENCE_DIVISOR, steps)
-            }
+            Found::Unknown => walk::order(
+                operations,
+                initial,
+                steps.remaining() / PATIENCE_DIVISOR,
+                steps,
+            ),
         }
     })
 }
 
-/// The steps of a short search.
-fn short(operations: &[Operation]) -> u64 {
+/// The budget of a short search.
+fn short_budget(operations: &[Operation]) -> u64 {
     SHORT_STEPS * (operations.len() as u64 + 10)
 }
 
-/// An order of the lines, if each part has one.
-fn of_all_parts(
+/// Returns an order of all lines, if `order` finds one for each part.
+fn order_of_all_parts(
     history: &History,
     steps: u64,
-    order: &OfPart<'_, Option<Vec<u32>>>,
+    order: &PartChecker<'_, Option<Vec<u32>>>,
 ) -> Option<Vec<u32>> {
-    let decided = by_parts(
+    let decision = by_parts(
         history,
         &mut Steps::new(steps),
         &|operations, initial, steps| {
-            // A `no` ends the search. Its lines are never shown.
-            order(operations, initial, steps).map_or(Verdict::No(Vec::new()).into(), Decided::by)
+            // A `no` ends the search. The proof is never shown.
+            order(operations, initial, steps).map_or(Verdict::No(Vec::new()).into(), Decision::yes)
         },
     );
-    (decided.verdict == Verdict::Yes).then_some(decided.order)
+    (decision.verdict == Verdict::Yes).then_some(decision.order)
 }
 
-/// Judges each part alone. Their orders follow each other.
-fn by_parts(history: &History, steps: &mut Steps, judge: &OfPart<'_, Decided>) -> Decided {
+/// Judges each part alone. The order of the whole is the concatenation of the parts' orders.
+fn by_parts(history: &History, steps: &mut Steps, judge: &PartChecker<'_, Decision>) -> Decision {
     let mut order = Vec::new();
     let verdict = parts::judge(history, steps, |operations, initial, steps| {
-        let decided = judge(operations, initial, steps);
-        order.extend(decided.order);
-        decided.verdict
+        let decision = judge(operations, initial, steps);
+        order.extend(decision.order);
+        decision.verdict
     });
     match verdict {
-        Verdict::Yes => Decided::by(order),
+        Verdict::Yes => Decision::yes(order),
         _ => verdict.into(),
     }
 }
 
 /// The result for some operations.
 pub(crate) enum Found {
-    /// The operations of these lines explain them in this order.
+    /// An order that explains the operations, as their lines.
     Yes(Vec<u32>),
-    /// No order does. These operations are enough to prove it.
+    /// No order exists. These operations are enough to prove it.
     No(Vec<Operation>),
     /// The budget is too small.
     Unknown,
@@ -136,24 +145,28 @@ pub(crate) enum Found {
 
 impl Found {
     /// Whether no order explains the operations; `None` if that is not known.
-    pub(crate) fn is_no(&self) -> Option<bool> {
+    pub(crate) fn is_violated(&self) -> Option<bool> {
         (!matches!(self, Found::Unknown)).then_some(matches!(self, Found::No(_)))
     }
 }
 
 /// Whether certainly no order explains these operations.
-pub(crate) fn is_no(operations: &[Operation], initial: &[ValueId], steps: &mut Steps) -> bool {
+pub(crate) fn is_violated(
+    operations: &[Operation],
+    initial: &[ValueId],
+    steps: &mut Steps,
+) -> bool {
     matches!(find(operations, initial, steps), Found::No(_))
 }
 
 /// Operations that no order explains, perhaps with more than are needed.
-pub(crate) fn without_order(
+pub(crate) fn violating_operations(
     operations: &[Operation],
     initial: &[ValueId],
     steps: &mut Steps,
 ) -> Option<Vec<Operation>> {
     match find(operations, initial, steps) {
-        Found::No(some) => Some(some),
+        Found::No(subset) => Some(subset),
         Found::Yes(_) | Found::Unknown => None,
     }
 }
@@ -164,19 +177,17 @@ fn find(operations: &[Operation], initial: &[ValueId], steps: &mut Steps) -> Fou
 
 /// Searches for an order that explains all operations and respects real time.
 ///
-/// That is the definition of linearizable. So overlapping operations of one session may take effect in
+/// Such an order is a linearization. So overlapping operations of one session may take effect in
 /// either order.
 pub(crate) fn in_time(operations: &[Operation], initial: &[ValueId], steps: &mut Steps) -> Found {
-    let lanes = Lanes::of(operations);
+    let lanes = Lanes::new(operations);
     search(&lanes.operations, initial, Some(&lanes), steps)
 }
 
 /// A value that was swapped away more often than it can have been there, so that no order explains it. For example,
 /// somebody took a lock while another session held it.
 pub(crate) struct Surplus {
-    /// The key.
     pub(crate) key: KeyId,
-    /// The value.
     pub(crate) value: ValueId,
     /// How often a swap replaced it.
     pub(crate) taken: usize,
@@ -184,8 +195,9 @@ pub(crate) struct Surplus {
     pub(crate) there: usize,
 }
 
-/// The first such value.
+/// Returns the first value that was swapped away too often.
 pub(crate) fn surplus(operations: &[Operation], initial: &[ValueId]) -> Option<Surplus> {
+    // For each key and value: `true` for a swap that replaced it, `false` for a write of it.
     let mut changes: Vec<((KeyId, ValueId), bool)> = Vec::new();
     for operation in operations {
         if let Action::Swap(from, _) = operation.action
@@ -200,34 +212,35 @@ pub(crate) fn surplus(operations: &[Operation], initial: &[ValueId]) -> Option<S
         );
     }
     changes.sort_unstable();
-    changes
-        .chunk_by(|one, next| one.0 == next.0)
-        .find_map(|of_one| {
-            let (key, value) = of_one[0].0;
-            let at_first = usize::from(initial.get(key.0 as usize) == Some(&value));
-            let taken = of_one.iter().filter(|(_, is_taken)| *is_taken).count();
-            let there = at_first + of_one.len() - taken;
-            (there < taken).then_some(Surplus {
-                key,
-                value,
-                taken,
-                there,
-            })
+    changes.chunk_by(|a, b| a.0 == b.0).find_map(|group| {
+        let (key, value) = group[0].0;
+        let initially = usize::from(initial.get(key.0 as usize) == Some(&value));
+        let taken = group
+            .iter()
+            .filter(|(_, is_replacement)| *is_replacement)
+            .count();
+        let there = initially + group.len() - taken;
+        (there < taken).then_some(Surplus {
+            key,
+            value,
+            taken,
+            there,
         })
+    })
 }
 
 impl Surplus {
-    /// The lines of one or two swaps that prove it. All other operations replaced the value at least as often as they
+    /// The lines of one or two swaps that prove the violation. All other operations replaced the value at least as often as they
     /// wrote it. If possible, these swaps are the last operations of their sessions that concern the value, so their
     /// sessions did not put it back.
     pub(crate) fn lines(&self, operations: &[Operation], initial: ValueId) -> Vec<u32> {
-        let is_taken = |operation: &Operation| {
+        let is_replacement = |operation: &Operation| {
             operation.ends.is_some()
                 && matches!(operation.action, Action::Swap(from, to) if from == self.value && to != from)
         };
         let concerned = operations.iter().filter(|operation| {
             operation.key == self.key
-                && (is_taken(operation) || operation.wrote() == Some(self.value))
+                && (is_replacement(operation) || operation.wrote() == Some(self.value))
         });
         let mut sessions = Vec::new();
         let mut taken = Vec::new();
@@ -236,7 +249,7 @@ impl Surplus {
             if is_last {
                 sessions.push(operation.session);
             }
-            if is_taken(operation) {
+            if is_replacement(operation) {
                 taken.push((!is_last, operation.line));
             }
         }
@@ -258,22 +271,22 @@ fn search(
     if surplus(operations, initial).is_some() {
         return Found::No(operations.to_vec());
     }
-    let share = steps.left() / FORCED_DIVISOR;
-    let mut of_forced = Steps::new(share);
-    let forced = forced::follow(operations, initial, &mut of_forced);
-    steps.take(share - of_forced.left());
+    let share = steps.remaining() / FORCED_DIVISOR;
+    let mut forced_steps = Steps::new(share);
+    let forced = forced::infer(operations, initial, &mut forced_steps);
+    steps.spend(share - forced_steps.remaining());
     let (graph, mut edges) = match forced {
-        Forced::Circle(some) => return Found::No(some),
+        Forced::Cycle(subset) => return Found::No(subset),
         Forced::Edges(graph, edges) => (graph, edges),
     };
-    let pace = match lanes {
+    let timing = match lanes {
         Some(lanes) => {
             edges.extend(lanes.edges(&graph));
-            Pace::RealTime
+            Timing::RealTime
         }
-        None => Pace::Any,
+        None => Timing::Any,
     };
-    match replay::search(&graph, &edges, initial, pace, steps) {
+    match replay::search(&graph, &edges, initial, timing, steps) {
         Some(Some(order)) => Found::Yes(order),
         Some(None) => Found::No(operations.to_vec()),
         None => Found::Unknown,

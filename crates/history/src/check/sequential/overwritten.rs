@@ -1,52 +1,52 @@
-//! An operation that saw a value although it knew of a newer one: the usual fault in a long history.
+//! Finds a stale read: an operation that saw a value although it knew of a newer one. This is the usual fault in a long history.
 //!
-//! One pass finds it, and a proof with few operations. The general searches would find a long circle instead, and have no
+//! One pass finds it, and a proof with few operations. The general searches would find a long cycle instead, and have no
 //! steps left to make it shorter.
 
 use std::collections::{BTreeMap, VecDeque};
 
-use super::forced::{Following, Source, WORDS_MAX};
+use super::forced::{Inference, Source, WORDS_MAX};
 use crate::check::graph::Graph;
 use crate::check::lists::Lists;
 use crate::{Action, Operation, Steps, ValueId};
 
-/// An operation that saw a value which nobody wrote. If that is the initial one, the result also has an earlier write of its
-/// session to the key. Unlike [`overwritten`], this costs the same however many sessions there are.
+/// Finds an operation that saw a value which nobody wrote. If that value is the initial one, the result also has an earlier
+/// write of its session to the key. Unlike [`overwritten`], this costs the same however many sessions there are.
 pub(crate) fn never_written(
     operations: &[Operation],
     initial: &[ValueId],
 ) -> Option<Vec<Operation>> {
     let written = operations
         .iter()
-        .filter_map(|one| Some((one.key, one.wrote()?)));
+        .filter_map(|op| Some((op.key, op.wrote()?)));
     let mut written: Vec<_> = written.collect();
     written.sort_unstable();
     let mut own_writes = BTreeMap::new();
-    operations.iter().find_map(|one| {
-        if matches!(one.action, Action::Write(_)) && one.ends.is_some() {
-            own_writes.insert((one.session, one.key), one);
+    operations.iter().find_map(|op| {
+        if matches!(op.action, Action::Write(_)) && op.ends.is_some() {
+            own_writes.insert((op.session, op.key), op);
         }
-        let seen = one
+        let seen = op
             .saw()
-            .filter(|seen| written.binary_search(&(one.key, *seen)).is_err())?;
-        if seen == initial[one.key.0 as usize] {
-            Some(vec![**own_writes.get(&(one.session, one.key))?, *one])
+            .filter(|seen| written.binary_search(&(op.key, *seen)).is_err())?;
+        if seen == initial[op.key.0 as usize] {
+            Some(vec![**own_writes.get(&(op.session, op.key))?, *op])
         } else {
-            Some(vec![*one])
+            Some(vec![*op])
         }
     })
 }
 
-/// Operations that no causal order explains: one saw a write, although another write to the key had happened after that one
-/// and before the operation. It only looks at operations that have no choice in what they saw.
+/// Finds operations that no causal order explains: one saw a write, although another write to the key had happened after that one
+/// and before the operation. Only looks at operations that have no choice in what they saw.
 pub(crate) fn overwritten(operations: &[Operation], initial: &[ValueId]) -> Option<Vec<Operation>> {
-    let mut following = Following::of(Graph::of(operations));
-    if following.graph.size() > WORDS_MAX || following.saw(initial).is_some() {
+    let mut inference = Inference::new(Graph::new(operations));
+    if inference.graph.size() > WORDS_MAX || inference.resolve_sources(initial).is_some() {
         return None;
     }
-    let seen = following.pairs();
-    let Following { graph, sources, .. } = following;
-    let pasts = graph.pasts(&seen, &mut Steps::new(u64::MAX))?;
+    let reads_from = inference.pairs();
+    let Inference { graph, sources, .. } = inference;
+    let pasts = graph.pasts(&reads_from, &mut Steps::new(u64::MAX))?;
     let nodes = sources.iter().enumerate().find_map(|(reader, source)| {
         let Some(Source::Of(old)) = *source else {
             return None;
@@ -55,23 +55,24 @@ pub(crate) fn overwritten(operations: &[Operation], initial: &[ValueId]) -> Opti
         let newer = writes.filter(|new| *new != old && graph.is_before(&pasts, old, *new));
         // Within one session, no other operation has to show the order.
         let session = |node: usize| graph.nodes[node].session;
-        let new = newer.min_by_key(|new| [old, reader].map(|it| session(it) != session(*new)))?;
+        let new =
+            newer.min_by_key(|new| [old, reader].map(|node| session(node) != session(*new)))?;
         Some([old, new, reader])
     })?;
     drop(pasts);
-    let ways = nodes
-        .windows(2)
-        .flat_map(|two| way(&graph, &seen, two[0], two[1]));
-    Some(ways.map(|node| graph.nodes[node]).collect())
+    let paths = nodes
+        .array_windows()
+        .flat_map(|&[from, to]| causal_path(&graph, &reads_from, from, to));
+    Some(paths.map(|node| graph.nodes[node]).collect())
 }
 
 /// The nodes that show that `from` happened before `to`: these two, and as few writes with their readers as possible.
-fn way(graph: &Graph, seen: &[(usize, usize)], from: usize, to: usize) -> Vec<usize> {
-    let writers = Lists::of(
+fn causal_path(graph: &Graph, reads_from: &[(usize, usize)], from: usize, to: usize) -> Vec<usize> {
+    let writers = Lists::new(
         graph.nodes.len(),
-        seen.iter().map(|(write, reader)| (*reader, *write)),
+        reads_from.iter().map(|(write, reader)| (*reader, *write)),
     );
-    // By node: the next one on the way, and whether that one read it.
+    // By node: the next one on the path, and whether that one read it.
     let mut next = vec![None; graph.nodes.len()];
     let mut queue = VecDeque::from([(to, (to, false))]);
     while let Some((node, step)) = queue.pop_front()
@@ -86,14 +87,16 @@ fn way(graph: &Graph, seen: &[(usize, usize)], from: usize, to: usize) -> Vec<us
             queue.extend(writers.get(node).iter().map(|write| (*write, (node, true))));
         }
     }
-    let (mut way, mut node) = (vec![from, to], from);
-    while let Some((later, is_read)) = next[node].filter(|_| node != to) {
+    let (mut path, mut node) = (vec![from, to], from);
+    while node != to
+        && let Some((later, is_read)) = next[node]
+    {
         if is_read {
-            way.extend([node, later]);
+            path.extend([node, later]);
         }
         node = later;
     }
-    way
+    path
 }
 
 #[cfg(test)]

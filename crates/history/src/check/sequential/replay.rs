@@ -1,13 +1,15 @@
-//! Replays the sessions side by side, on one copy of each key.
+//! Searches for a sequentially consistent order by replaying the sessions side by side, on one copy of each key.
 //!
-//! This is a depth-first search that remembers the states from which it went back. An operation that can be next and
+//! This is a depth-first search that remembers the states from which it backtracked. An operation that can be next and
 //! changes nothing comes next. So does a write that nobody sees, if nobody needs the value that it overwrites. A
 //! write of unknown outcome happens only if another operation waits for it. A value that is still needed is not
 //! overwritten if nobody will write it again.
+//!
+//! A *cell* is a numbered pair of a key and a value (see [`Cells`]). A *node* is an operation's index in the graph.
 
 use crate::check::graph::Graph;
-use crate::check::mixed;
 use crate::check::sequential::cells::Cells;
+use crate::check::splitmix64;
 use crate::{Operation, Steps, ValueId};
 
 /// How many words the remembered states may take.
@@ -15,31 +17,32 @@ const WORDS_MAX: usize = 32 << 20;
 
 /// Whether the replay has to respect real time.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Pace {
+pub(super) enum Timing {
     /// An operation may wait for others for any time.
     Any,
     /// An operation takes effect between its invocation and its return.
     RealTime,
 }
 
-/// The lines in the order of a replay that explains all operations, if there is one; `None` if the budget is too small.
+/// Returns the lines in an order that explains all operations and respects `edges`. `Some(None)` if there is no such order;
+/// `None` if the budget is too small.
 pub(super) fn search(
     graph: &Graph,
     edges: &[(usize, usize)],
     initial: &[ValueId],
-    pace: Pace,
+    timing: Timing,
     steps: &mut Steps,
 ) -> Option<Option<Vec<u32>>> {
-    let mut replay = Replay::of(graph, edges, initial);
-    if pace == Pace::RealTime {
-        replay.due = Due::of(&graph.nodes);
+    let mut replay = Replay::new(graph, edges, initial);
+    if timing == Timing::RealTime {
+        replay.due = Due::new(&graph.nodes);
     }
-    let mut remembered = Remembered::default();
+    let mut failed_states = FailedStates::default();
     let mut branches: Vec<Branch> = Vec::new();
-    let mut ways: Vec<u32> = Vec::new();
+    let mut candidates: Vec<u32> = Vec::new();
     loop {
-        replay.go_on(steps);
-        if replay.left == 0 {
+        replay.apply_safe_operations(steps);
+        if replay.remaining == 0 {
             let done = replay.done.iter();
             return Some(Some(
                 done.map(|(node, _)| graph.nodes[*node].line).collect(),
@@ -48,26 +51,26 @@ pub(super) fn search(
         if steps.is_spent() {
             return None;
         }
-        if !remembered.has(&replay) {
+        if !failed_states.has(&replay) {
             branches.push(Branch {
                 done: replay.done.len(),
-                ways: ways.len(),
+                candidates: candidates.len(),
             });
-            ways.extend(replay.ways(steps));
+            candidates.extend(replay.candidates(steps));
         }
-        // Goes back to the last state with something left to try.
+        // Backtracks to the last state with something left to try.
         loop {
             let Some(branch) = branches.last() else {
                 return Some(None);
             };
             replay.undo(branch.done);
-            if ways.len() > branch.ways
-                && let Some(next) = ways.pop()
+            if candidates.len() > branch.candidates
+                && let Some(next) = candidates.pop()
             {
-                replay.carry_out(next as usize);
+                replay.apply(next as usize);
                 break;
             }
-            remembered.add(&replay);
+            failed_states.add(&replay);
             branches.pop();
         }
     }
@@ -75,37 +78,37 @@ pub(super) fn search(
 
 /// A state, and what is left to try from there.
 struct Branch {
-    /// How many operations had been carried out.
+    /// How many operations had been applied.
     done: usize,
-    /// Where its operations begin in the list of all that are left to try.
-    ways: usize,
+    /// Where this state's untried operations begin in the stack that all branches share.
+    candidates: usize,
 }
 
 struct Replay<'a> {
     nodes: &'a [Operation],
     cells: Vec<Cells>,
-    /// By session, its operations that returned. `at` says how many of them have been carried out.
+    /// For each session, its operations that returned. `progress` says how many of them have been applied.
     sessions: Vec<Vec<usize>>,
-    at: Vec<usize>,
+    progress: Vec<usize>,
     /// The operations of unknown outcome.
     unknown: Vec<usize>,
-    /// By node, other nodes that come before it.
+    /// For each node, other nodes that come before it.
     before: Vec<Vec<usize>>,
     is_done: Vec<bool>,
-    /// The operations that have been carried out, in order, each with the cell that its key held before.
+    /// The operations that have been applied, in order, each with the cell that its key held before.
     done: Vec<(usize, usize)>,
-    /// By key, the cell that it holds.
+    /// For each key, the cell that it holds.
     held: Vec<usize>,
-    /// By cell, how many operations that returned still need to see it.
+    /// For each cell, how many operations that returned still need to see it.
     wanted: Vec<u32>,
-    /// By cell, how many operations may still write it.
+    /// For each cell, how many operations may still write it.
     written: Vec<u32>,
-    /// By cell, how many swaps of unknown outcome would replace it.
+    /// For each cell, how many swaps of unknown outcome would replace it.
     swapped: Vec<u32>,
-    /// By key, how many failed swaps are left.
-    shunned: Vec<u32>,
-    /// How many operations that returned are left to carry out.
-    left: usize,
+    /// For each key, how many failed swaps are left.
+    failed_swaps: Vec<u32>,
+    /// How many operations that returned are left to apply.
+    remaining: usize,
     /// If real time counts, the operations that have to happen first.
     due: Due,
     hash: u64,
@@ -115,35 +118,35 @@ struct Replay<'a> {
 #[derive(Default)]
 struct Due {
     order: Vec<usize>,
-    /// By node, its place in that order.
-    places: Vec<usize>,
-    /// All operations before this place have been carried out.
+    /// For each node, its position in that order.
+    positions: Vec<usize>,
+    /// All operations before this position have been applied.
     next: usize,
 }
 
 impl Due {
-    fn of(nodes: &[Operation]) -> Self {
+    fn new(nodes: &[Operation]) -> Self {
         let returns = nodes.iter().zip(0..);
         let mut returns: Vec<(u32, usize)> = returns
-            .filter_map(|(node, place)| Some((node.ends?, place)))
+            .filter_map(|(node, position)| Some((node.ends?, position)))
             .collect();
         returns.sort_unstable();
-        let mut places = vec![0; nodes.len()];
-        for (place, (_, node)) in returns.iter().enumerate() {
-            places[*node] = place;
+        let mut positions = vec![0; nodes.len()];
+        for (position, (_, node)) in returns.iter().enumerate() {
+            positions[*node] = position;
         }
         Due {
             order: returns.into_iter().map(|(_, node)| node).collect(),
-            places,
+            positions,
             next: 0,
         }
     }
 }
 
 impl<'a> Replay<'a> {
-    fn of(graph: &'a Graph, edges: &[(usize, usize)], initial: &[ValueId]) -> Self {
+    fn new(graph: &'a Graph, edges: &[(usize, usize)], initial: &[ValueId]) -> Self {
         let nodes = graph.nodes.as_slice();
-        let (cells, held, count) = Cells::of(nodes, initial);
+        let (cells, held, count) = Cells::new(nodes, initial);
         let sessions = nodes
             .iter()
             .map(|node| node.session.0 as usize + 1)
@@ -153,7 +156,7 @@ impl<'a> Replay<'a> {
             nodes,
             cells,
             sessions: vec![Vec::new(); sessions],
-            at: vec![0; sessions],
+            progress: vec![0; sessions],
             unknown: Vec::new(),
             before: vec![Vec::new(); nodes.len()],
             is_done: vec![false; nodes.len()],
@@ -162,8 +165,8 @@ impl<'a> Replay<'a> {
             wanted: vec![0; count],
             written: vec![0; count],
             swapped: vec![0; count],
-            shunned: vec![0; initial.len()],
-            left: 0,
+            failed_swaps: vec![0; initial.len()],
+            remaining: 0,
             due: Due::default(),
             hash: 0,
         };
@@ -173,21 +176,21 @@ impl<'a> Replay<'a> {
         for (node, operation) in nodes.iter().enumerate() {
             if operation.ends.is_some() {
                 replay.sessions[operation.session.0 as usize].push(node);
-                replay.left += 1;
+                replay.remaining += 1;
             } else {
                 replay.unknown.push(node);
                 replay.before[node].extend(graph.before(node));
             }
-            replay.count(node, 1);
+            replay.adjust_counts(node, 1);
         }
         replay
     }
 
     /// Adds (1) or removes (-1) what a node needs to see and what it may write.
-    fn count(&mut self, node: usize, by: i32) {
+    fn adjust_counts(&mut self, node: usize, delta: i32) {
         let cells = self.cells[node];
         let key = self.nodes[node].key.0 as usize;
-        let add = |count: &mut u32| *count = count.wrapping_add_signed(by);
+        let add = |count: &mut u32| *count = count.wrapping_add_signed(delta);
         if let Some(saw) = cells.saw {
             match self.nodes[node].ends {
                 Some(_) => add(&mut self.wanted[saw]),
@@ -197,20 +200,20 @@ impl<'a> Replay<'a> {
         if let Some(wrote) = cells.wrote {
             add(&mut self.written[wrote]);
         }
-        if cells.shuns.is_some() {
-            add(&mut self.shunned[key]);
+        if cells.excludes.is_some() {
+            add(&mut self.failed_swaps[key]);
         }
     }
 
-    fn carry_out(&mut self, node: usize) {
+    fn apply(&mut self, node: usize) {
         let key = self.nodes[node].key.0 as usize;
         let held = self.held[key];
         self.done.push((node, held));
         self.is_done[node] = true;
-        self.count(node, -1);
+        self.adjust_counts(node, -1);
         if self.nodes[node].ends.is_some() {
-            self.at[self.nodes[node].session.0 as usize] += 1;
-            self.left -= 1;
+            self.progress[self.nodes[node].session.0 as usize] += 1;
+            self.remaining -= 1;
         }
         while (self.due.order.get(self.due.next)).is_some_and(|next| self.is_done[*next]) {
             self.due.next += 1;
@@ -218,51 +221,52 @@ impl<'a> Replay<'a> {
         if let Some(wrote) = self.cells[node].wrote {
             self.hold(key, wrote);
         }
-        self.hash ^= mixed(node as u64);
+        self.hash ^= splitmix64(node as u64);
     }
 
     fn undo(&mut self, done: usize) {
         for (node, held) in self.done.split_off(done).into_iter().rev() {
             let key = self.nodes[node].key.0 as usize;
             self.is_done[node] = false;
-            self.count(node, 1);
+            self.adjust_counts(node, 1);
             if self.nodes[node].ends.is_some() {
-                self.at[self.nodes[node].session.0 as usize] -= 1;
-                self.left += 1;
-                if let Some(place) = self.due.places.get(node) {
-                    self.due.next = self.due.next.min(*place);
+                self.progress[self.nodes[node].session.0 as usize] -= 1;
+                self.remaining += 1;
+                if let Some(position) = self.due.positions.get(node) {
+                    self.due.next = self.due.next.min(*position);
                 }
             }
             self.hold(key, held);
-            self.hash ^= mixed(node as u64);
+            self.hash ^= splitmix64(node as u64);
         }
     }
 
     fn hold(&mut self, key: usize, cell: usize) {
-        self.hash ^= mixed(!(self.held[key] as u64)) ^ mixed(!(cell as u64));
+        self.hash ^= splitmix64(!(self.held[key] as u64)) ^ splitmix64(!(cell as u64));
         self.held[key] = cell;
     }
 
-    /// Carries out operations that can come next without closing off any other way.
-    fn go_on(&mut self, steps: &mut Steps) {
+    /// Applies operations that can come next without ruling out any other order.
+    fn apply_safe_operations(&mut self, steps: &mut Steps) {
         let mut changed = true;
         while changed {
             changed = false;
-            steps.take(self.sessions.len() as u64);
+            steps.spend(self.sessions.len() as u64);
             for session in 0..self.sessions.len() {
                 while let Some(node) = self.head(session)
-                    && (self.cells[node].changes_nothing(self.held_by(node)) || self.is_idle(node))
+                    && (self.cells[node].changes_nothing(self.held_by(node))
+                        || self.is_unobserved_write(node))
                 {
-                    self.carry_out(node);
+                    self.apply(node);
                     changed = true;
                 }
             }
         }
     }
 
-    /// The next operation of a session, if everything that must come before it has been carried out.
+    /// The next operation of a session, if everything that must come before it has been applied.
     fn head(&self, session: usize) -> Option<usize> {
-        let node = *self.sessions[session].get(self.at[session])?;
+        let node = *self.sessions[session].get(self.progress[session])?;
         self.is_ready(node).then_some(node)
     }
 
@@ -270,7 +274,7 @@ impl<'a> Replay<'a> {
         self.before[node].iter().all(|before| self.is_done[*before]) && self.has_begun(node)
     }
 
-    /// Whether all operations that had returned before it was invoked have been carried out.
+    /// Whether all operations that had returned before this one was invoked have been applied.
     fn has_begun(&self, node: usize) -> bool {
         let next = self.due.order.get(self.due.next);
         let ends = next.and_then(|next| self.nodes[*next].ends);
@@ -281,29 +285,31 @@ impl<'a> Replay<'a> {
         self.held[self.nodes[node].key.0 as usize]
     }
 
-    /// Whether it is a write that nobody needs to see, over a value that nobody needs.
-    fn is_idle(&self, node: usize) -> bool {
+    /// Whether the node is a write that nobody needs to see, over a value that nobody needs.
+    fn is_unobserved_write(&self, node: usize) -> bool {
         let (cells, held) = (self.cells[node], self.held_by(node));
         let is_needed = |cell: usize| self.wanted[cell] + self.swapped[cell] > 0;
         cells.saw.is_none()
             && cells.wrote.is_some_and(|wrote| !is_needed(wrote))
             && !is_needed(held)
-            && self.shunned[self.nodes[node].key.0 as usize] == 0
+            && self.failed_swaps[self.nodes[node].key.0 as usize] == 0
     }
 
-    /// Whether it overwrites a value that is still needed and that nobody will write again.
+    /// Whether the node overwrites a value that is still needed and that nobody will write again.
     fn is_fatal(&self, node: usize) -> bool {
         let (cells, held) = (self.cells[node], self.held_by(node));
-        let own = u32::from(cells.saw == Some(held) && self.nodes[node].ends.is_some());
-        cells.wrote != Some(held) && self.wanted[held] > own && self.written[held] == 0
+        let own_reads = u32::from(cells.saw == Some(held) && self.nodes[node].ends.is_some());
+        cells.wrote != Some(held) && self.wanted[held] > own_reads && self.written[held] == 0
     }
 
     /// The operations to try next, the likeliest last.
-    fn ways(&self, steps: &mut Steps) -> impl Iterator<Item = u32> {
-        steps.take((self.sessions.len() + self.unknown.len()) as u64);
+    fn candidates(&self, steps: &mut Steps) -> impl Iterator<Item = u32> {
+        steps.spend((self.sessions.len() + self.unknown.len()) as u64);
         // The next operation of each session, even if something else must come before it.
-        let next = self.sessions.iter().zip(&self.at);
-        let heads: Vec<usize> = next.filter_map(|(of, at)| of.get(*at).copied()).collect();
+        let next = self.sessions.iter().zip(&self.progress);
+        let heads: Vec<usize> = next
+            .filter_map(|(nodes, progress)| nodes.get(*progress).copied())
+            .collect();
         let awaited = heads.iter().filter_map(|head| self.cells[*head].saw);
         let mut awaited: Vec<usize> = awaited.collect();
         awaited.sort_unstable();
@@ -311,27 +317,29 @@ impl<'a> Replay<'a> {
             let wrote = self.cells[*node].wrote;
             wrote.is_some_and(|wrote| awaited.binary_search(&wrote).is_ok())
         };
-        let is_way = |node: &usize| {
+        let is_candidate = |node: &usize| {
             let cells = self.cells[*node];
             cells.wrote.is_some() && cells.fits(self.held_by(*node)) && !self.is_fatal(*node)
         };
         let rank = |node: usize| u32::MAX - self.nodes[node].begins;
-        let mut ways: Vec<(bool, bool, u32, usize)> = Vec::new();
+        // Sort keys: whether it returned, whether a session waits for its value, how early it began; and the node.
+        let mut candidates: Vec<(bool, bool, u32, usize)> = Vec::new();
         for node in heads
             .iter()
-            .filter(|node| is_way(node) && self.is_ready(**node))
+            .filter(|node| is_candidate(node) && self.is_ready(**node))
         {
-            ways.push((true, is_awaited(node), rank(*node), *node));
+            candidates.push((true, is_awaited(node), rank(*node), *node));
         }
         let mut tried: Vec<Cells> = Vec::new();
         for node in &self.unknown {
-            if self.is_done[*node] || !is_way(node) || !self.is_ready(*node) {
+            if self.is_done[*node] || !is_candidate(node) || !self.is_ready(*node) {
                 continue;
             }
             let cells = self.cells[*node];
             let key = self.nodes[*node].key;
             let frees = |head: &usize| {
-                self.nodes[*head].key == key && self.cells[*head].shuns == Some(self.held_by(*head))
+                self.nodes[*head].key == key
+                    && self.cells[*head].excludes == Some(self.held_by(*head))
             };
             let is_useful = is_awaited(node)
                 || heads.iter().any(frees)
@@ -339,19 +347,20 @@ impl<'a> Replay<'a> {
             // Of equal operations, one is enough.
             if is_useful && !tried.contains(&cells) {
                 tried.push(cells);
-                ways.push((false, is_awaited(node), rank(*node), *node));
+                candidates.push((false, is_awaited(node), rank(*node), *node));
             }
         }
-        ways.sort_unstable();
-        ways.into_iter().map(|(.., node)| node as u32)
+        candidates.sort_unstable();
+        candidates.into_iter().map(|(.., node)| node as u32)
     }
 
     /// The state as words. Two states are the same exactly if their words are.
-    fn words(&self) -> Vec<u32> {
-        let at = self.at.iter().map(|at| *at as u32);
+    fn encode(&self) -> Vec<u32> {
+        let progress = self.progress.iter().map(|progress| *progress as u32);
         let held = self.held.iter().map(|held| *held as u32);
         let done = self.unknown.iter().filter(|node| self.is_done[**node]);
-        at.chain(held)
+        progress
+            .chain(held)
             .chain(done.map(|node| *node as u32))
             .collect()
     }
@@ -359,26 +368,26 @@ impl<'a> Replay<'a> {
 
 /// States from which no order was found.
 #[derive(Default)]
-struct Remembered {
+struct FailedStates {
     /// A hash table. Each entry has a hash, and where the words of that state begin and end.
     table: Vec<Option<(u64, usize, usize)>>,
     count: usize,
     words: Vec<u32>,
 }
 
-impl Remembered {
+impl FailedStates {
     fn has(&self, replay: &Replay<'_>) -> bool {
         let mut words = None;
-        self.places(replay.hash).any(|place| {
-            self.table[place].is_some_and(|(hash, from, to)| {
+        self.probe(replay.hash).any(|slot| {
+            self.table[slot].is_some_and(|(hash, from, to)| {
                 hash == replay.hash
-                    && self.words[from..to] == **words.get_or_insert_with(|| replay.words())
+                    && self.words[from..to] == **words.get_or_insert_with(|| replay.encode())
             })
         })
     }
 
     fn add(&mut self, replay: &Replay<'_>) {
-        let words = replay.words();
+        let words = replay.encode();
         if self.words.len() + words.len() > WORDS_MAX {
             return;
         }
@@ -397,18 +406,18 @@ impl Remembered {
 
     fn put(&mut self, entry: (u64, usize, usize)) {
         let mask = self.table.len() - 1;
-        let mut place = entry.0 as usize & mask;
-        while self.table[place].is_some() {
-            place = (place + 1) & mask;
+        let mut slot = entry.0 as usize & mask;
+        while self.table[slot].is_some() {
+            slot = (slot + 1) & mask;
         }
-        self.table[place] = Some(entry);
+        self.table[slot] = Some(entry);
     }
 
-    /// The places in the table at which a hash may be, up to the first free one.
-    fn places(&self, hash: u64) -> impl Iterator<Item = usize> + '_ {
+    /// The positions in the table at which a hash may be, up to the first free one.
+    fn probe(&self, hash: u64) -> impl Iterator<Item = usize> + '_ {
         let length = self.table.len();
         let mask = length.wrapping_sub(1);
-        let places = (0..length).map(move |step| (hash as usize).wrapping_add(step) & mask);
-        places.take_while(|place| self.table[*place].is_some())
+        let slots = (0..length).map(move |step| (hash as usize).wrapping_add(step) & mask);
+        slots.take_while(|slot| self.table[*slot].is_some())
     }
 }

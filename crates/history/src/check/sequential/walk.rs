@@ -1,209 +1,226 @@
-//! A random walk to an order, for histories in which values repeat. Such a history has very many orders, or none.
+//! A random walk in search of a sequentially consistent order, for histories in which values repeat. Such a history has very
+//! many orders, or none.
 //!
 //! The walk replays the sessions side by side, roughly in real time. It looks only at the sessions that are farthest behind, so a
 //! step costs the same however many there are. At a dead end it goes back and chooses anew: mostly a short way, and now and then
 //! a long one. It can only say `yes`.
+//!
+//! A *cell* is a numbered pair of a key and a value (see [`Cells`]). Equal operations of unknown outcome form a *class*.
 
 use std::collections::BTreeSet;
 
 use crate::check::lists::Lists;
-use crate::check::mixed;
 use crate::check::sequential::cells::Cells;
+use crate::check::splitmix64;
 use crate::{Operation, Steps, ValueId};
 
-/// At how many sessions a step looks, if one of them can go on.
+/// How many sessions a step looks at, if one of them can go on.
 const WINDOW: usize = 16;
 /// Usually, one choice in so many is random.
-const CALM: u64 = 8;
-/// The lines in an order that explains them; `None` says nothing. The walk ends after `patience` steps without progress.
+const RANDOM_ONE_IN: u64 = 8;
+/// Returns the operations' lines in an order that explains them; `None` is inconclusive. The walk ends after `patience` steps
+/// without progress.
 pub(super) fn order(
     operations: &[Operation],
     initial: &[ValueId],
     patience: u64,
     steps: &mut Steps,
 ) -> Option<Vec<u32>> {
-    let mut walk = Walk::of(operations, initial);
-    // Only now can a session see an initial value that nobody writes again.
-    walk.settle(usize::MAX, steps);
-    let first = walk.done.len();
+    let mut walk = Walk::new(operations, initial);
+    // A session can see an initial value that nobody writes again only at the start, so this looks at all sessions.
+    walk.apply_reads(usize::MAX, steps);
+    let start_depth = walk.done.len();
     // The fewest operations that were left at a dead end, the steps that were left then, and the dead ends since.
-    let (mut fewest, mut then, mut dead_ends) = (usize::MAX, 0, 0_u32);
-    while walk.left > 0 && !steps.is_spent() {
+    let (mut fewest, mut steps_at_best, mut dead_ends) = (usize::MAX, 0, 0_u32);
+    while walk.remaining > 0 && !steps.is_spent() {
         match walk.choose(steps) {
-            Some(next) => walk.carry_out(next),
+            Some(next) => walk.apply(next),
             None => {
-                if walk.left < fewest {
-                    (fewest, then, dead_ends) = (walk.left, steps.left(), 0);
-                } else if then - steps.left() > patience || walk.done.len() == first {
+                if walk.remaining < fewest {
+                    (fewest, steps_at_best, dead_ends) = (walk.remaining, steps.remaining(), 0);
+                } else if steps_at_best - steps.remaining() > patience
+                    || walk.done.len() == start_depth
+                {
                     return None;
                 }
                 dead_ends += 1;
-                // Each length of the way back gets about the same share of the time.
-                let back = 8_usize.saturating_mul(1 << dead_ends.trailing_zeros());
-                walk.detour = (walk.done.len(), mixed(!walk.draws));
-                walk.undo(walk.done.len().saturating_sub(back).max(first));
+                // Each backtracking distance gets about the same share of the time.
+                let distance = 8_usize.saturating_mul(1 << dead_ends.trailing_zeros());
+                (walk.dead_end_depth, walk.retry_seed) = (walk.done.len(), splitmix64(!walk.draws));
+                walk.undo(walk.done.len().saturating_sub(distance).max(start_depth));
             }
         }
-        walk.settle(WINDOW, steps);
+        walk.apply_reads(WINDOW, steps);
     }
-    let lines = walk.done.iter().map(|(place, _)| operations[*place].line);
-    (walk.left == 0).then(|| lines.collect())
+    let lines = walk.done.iter().map(|(index, _)| operations[*index].line);
+    (walk.remaining == 0).then(|| lines.collect())
 }
 
 struct Walk<'a> {
     operations: &'a [Operation],
     cells: Vec<Cells>,
-    /// By operation, those that come directly after it in its session.
+    /// For each operation, those that come directly after it in its session.
     after: Lists<usize>,
     /// The next operation of each session.
     heads: BTreeSet<usize>,
     /// What the operations of unknown outcome write and need, each kind once and in order.
     classes: Vec<(Option<usize>, Option<usize>)>,
-    /// By class, the operations that may come next.
+    /// For each class, the operations that may come next.
     ready: Vec<Vec<usize>>,
-    /// The operations that have been carried out, in order, each with the cell that its key held before.
+    /// The operations that have been applied, in order, each with the cell that its key held before.
     done: Vec<(usize, usize)>,
-    /// By key, the cell that it holds.
+    /// For each key, the cell that it holds.
     held: Vec<usize>,
-    /// By cell, how many operations still need to see it, and how many may still write it.
-    counts: Vec<(u32, u32)>,
-    /// How many operations that returned are left to carry out.
-    left: usize,
+    /// By cell.
+    counts: Vec<Counts>,
+    /// How many operations that returned are left to apply.
+    remaining: usize,
     /// The heads that the current step looks at.
     window: Vec<usize>,
+    /// How many random numbers were drawn. Its hash is the next one.
     draws: u64,
-    /// How many operations were carried out at the last dead end, and the seed for the choices up to there.
-    detour: (usize, u64),
+    /// How many operations were applied at the last dead end, and the seed for the choices up to there.
+    dead_end_depth: usize,
+    retry_seed: u64,
+}
+
+/// How many operations still need to see a cell, and how many may still write it.
+#[derive(Clone, Copy, Default)]
+struct Counts {
+    wanted: u32,
+    written: u32,
 }
 
 impl<'a> Walk<'a> {
-    fn of(operations: &'a [Operation], initial: &[ValueId]) -> Self {
-        let (cells, held, count) = Cells::of(operations, initial);
+    fn new(operations: &'a [Operation], initial: &[ValueId]) -> Self {
+        let (cells, held, count) = Cells::new(operations, initial);
         let open = operations.iter().zip(&cells);
-        let open = open.filter(|(one, _)| one.ends.is_none());
+        let open = open.filter(|(op, _)| op.ends.is_none());
         let mut classes: Vec<_> = open.map(|(_, cells)| (cells.wrote, cells.saw)).collect();
         classes.sort_unstable();
         classes.dedup();
-        let sessions = operations.iter().map(|one| one.session.0 as usize + 1);
+        let sessions = operations.iter().map(|op| op.session.0 as usize + 1);
         let mut last = vec![None; sessions.max().unwrap_or(0)];
         let (mut edges, mut firsts) = (Vec::new(), Vec::new());
-        for (place, one) in operations.iter().enumerate() {
-            let last = &mut last[one.session.0 as usize];
+        for (index, op) in operations.iter().enumerate() {
+            let last = &mut last[op.session.0 as usize];
             match *last {
-                Some(before) => edges.push((before, place)),
-                None => firsts.push(place),
+                Some(before) => edges.push((before, index)),
+                None => firsts.push(index),
             }
-            *last = one.ends.map(|_| place).or(*last);
+            *last = op.ends.map(|_| index).or(*last);
         }
         let mut walk = Walk {
             operations,
             cells,
-            after: Lists::of(operations.len(), edges.iter().copied()),
+            after: Lists::new(operations.len(), edges.iter().copied()),
             heads: BTreeSet::new(),
             ready: vec![Vec::new(); classes.len()],
             classes,
             done: Vec::new(),
             held,
-            counts: vec![(0, 0); count],
-            left: 0,
+            counts: vec![Counts::default(); count],
+            remaining: 0,
             window: Vec::new(),
             draws: 0,
-            detour: (0, 0),
+            dead_end_depth: 0,
+            retry_seed: 0,
         };
-        (0..operations.len()).for_each(|place| walk.count(place, 1));
-        firsts.into_iter().for_each(|place| walk.admit(place));
+        (0..operations.len()).for_each(|index| walk.adjust_counts(index, 1));
+        firsts.into_iter().for_each(|index| walk.admit(index));
         walk
     }
 
     /// Adds (1) or removes (-1) what an operation needs to see and what it may write.
-    fn count(&mut self, place: usize, by: i32) {
-        let Cells { saw, wrote, .. } = self.cells[place];
-        let add = |count: &mut u32| *count = count.wrapping_add_signed(by);
-        if self.operations[place].ends.is_some() {
-            self.left = self.left.wrapping_add_signed(by as isize);
-            saw.into_iter().for_each(|saw| add(&mut self.counts[saw].0));
+    fn adjust_counts(&mut self, index: usize, delta: i32) {
+        let Cells { saw, wrote, .. } = self.cells[index];
+        let add = |count: &mut u32| *count = count.wrapping_add_signed(delta);
+        if self.operations[index].ends.is_some() {
+            self.remaining = self.remaining.wrapping_add_signed(delta as isize);
+            saw.into_iter()
+                .for_each(|saw| add(&mut self.counts[saw].wanted));
         }
         if let Some(wrote) = wrote {
-            add(&mut self.counts[wrote].1);
+            add(&mut self.counts[wrote].written);
         }
     }
 
     /// The class of an operation of unknown outcome.
-    fn class(&self, place: usize) -> Option<usize> {
-        let kind = (self.cells[place].wrote, self.cells[place].saw);
-        let is_open = self.operations[place].ends.is_none();
+    fn class(&self, index: usize) -> Option<usize> {
+        let kind = (self.cells[index].wrote, self.cells[index].saw);
+        let is_open = self.operations[index].ends.is_none();
         is_open.then(|| self.classes.partition_point(|other| *other < kind))
     }
 
     /// Lets an operation come next.
-    fn admit(&mut self, place: usize) {
-        match self.class(place) {
-            Some(class) => self.ready[class].push(place),
-            None => _ = self.heads.insert(place),
+    fn admit(&mut self, index: usize) {
+        match self.class(index) {
+            Some(class) => self.ready[class].push(index),
+            None => _ = self.heads.insert(index),
         }
     }
 
-    /// The opposite. Of a class, it is always the operation that was admitted last.
-    fn withdraw(&mut self, place: usize) {
-        match self.class(place) {
+    /// Undoes [`Self::admit`]. Within a class, this is always the operation that was admitted last.
+    fn withdraw(&mut self, index: usize) {
+        match self.class(index) {
             Some(class) => _ = self.ready[class].pop(),
-            None => _ = self.heads.remove(&place),
+            None => _ = self.heads.remove(&index),
         }
     }
 
-    fn carry_out(&mut self, place: usize) {
-        let held = &mut self.held[self.operations[place].key.0 as usize];
-        self.done.push((place, *held));
-        *held = self.cells[place].wrote.unwrap_or(*held);
-        self.count(place, -1);
-        self.withdraw(place);
-        for at in 0..self.after.get(place).len() {
-            self.admit(self.after.get(place)[at]);
+    fn apply(&mut self, index: usize) {
+        let held = &mut self.held[self.operations[index].key.0 as usize];
+        self.done.push((index, *held));
+        *held = self.cells[index].wrote.unwrap_or(*held);
+        self.adjust_counts(index, -1);
+        self.withdraw(index);
+        for offset in 0..self.after.get(index).len() {
+            self.admit(self.after.get(index)[offset]);
         }
     }
 
     fn undo(&mut self, done: usize) {
-        for (place, held) in self.done.split_off(done).into_iter().rev() {
-            self.held[self.operations[place].key.0 as usize] = held;
-            self.count(place, 1);
-            for at in 0..self.after.get(place).len() {
-                self.withdraw(self.after.get(place)[at]);
+        for (index, held) in self.done.split_off(done).into_iter().rev() {
+            self.held[self.operations[index].key.0 as usize] = held;
+            self.adjust_counts(index, 1);
+            for offset in 0..self.after.get(index).len() {
+                self.withdraw(self.after.get(index)[offset]);
             }
-            self.admit(place);
+            self.admit(index);
         }
     }
 
-    fn held_by(&self, place: usize) -> usize {
-        self.held[self.operations[place].key.0 as usize]
+    fn held_by(&self, index: usize) -> usize {
+        self.held[self.operations[index].key.0 as usize]
     }
 
-    /// Carries out what changes nothing, in so many sessions.
-    fn settle(&mut self, sessions: usize, steps: &mut Steps) {
-        self.look_at(sessions, steps);
-        for at in 0..self.window.len() {
-            let mut head = Some(self.window[at]);
-            while let Some(place) = head
-                && self.cells[place].changes_nothing(self.held_by(place))
+    /// Applies the operations that change nothing, in the first `sessions` sessions.
+    fn apply_reads(&mut self, sessions: usize, steps: &mut Steps) {
+        self.fill_window(sessions, steps);
+        for offset in 0..self.window.len() {
+            let mut head = Some(self.window[offset]);
+            while let Some(index) = head
+                && self.cells[index].changes_nothing(self.held_by(index))
             {
-                self.carry_out(place);
-                let mut after = self.after.get(place).iter().copied();
+                self.apply(index);
+                let mut after = self.after.get(index).iter().copied();
                 head = after.rfind(|next| self.operations[*next].ends.is_some());
-                steps.take(4);
+                steps.spend(4);
             }
         }
     }
 
-    fn look_at(&mut self, sessions: usize, steps: &mut Steps) {
+    fn fill_window(&mut self, sessions: usize, steps: &mut Steps) {
         self.window.clear();
         self.window.extend(self.heads.iter().take(sessions));
-        steps.take(4 + self.window.len() as u64);
+        steps.spend(4 + self.window.len() as u64);
     }
 
-    /// The next operation. It looks at more sessions if none of the first can go on.
+    /// Chooses the next operation. Looks at more sessions if none of the first can go on.
     fn choose(&mut self, steps: &mut Steps) -> Option<usize> {
         let mut sessions = WINDOW;
         loop {
-            self.look_at(sessions, steps);
+            self.fill_window(sessions, steps);
             let chosen = self.choose_in_window();
             if chosen.is_some() || self.window.len() < sessions {
                 return chosen;
@@ -215,69 +232,79 @@ impl<'a> Walk<'a> {
     fn choose_in_window(&mut self) -> Option<usize> {
         self.draws += 1;
         // Each of the choices below shifts this draw by another amount, instead of making its own.
-        let dice = mixed(self.draws);
-        let seed = (self.done.len() < self.detour.0).then_some(self.detour.1);
-        let calm = seed.map_or(CALM, |seed| [2, CALM, 4 * CALM][(seed % 3) as usize]);
+        let random = splitmix64(self.draws);
+        let seed = (self.done.len() < self.dead_end_depth).then_some(self.retry_seed);
+        let random_one_in = seed.map_or(RANDOM_ONE_IN, |seed| {
+            [2, RANDOM_ONE_IN, 4 * RANDOM_ONE_IN][(seed % 3) as usize]
+        });
         // A session may have to run far ahead, or to wait for long. Single random choices would hardly ever do that.
-        let rank = |place: usize| match seed {
-            Some(seed) if seed % 4 > 0 => mixed(seed ^ u64::from(self.operations[place].session.0)),
+        let rank = |index: usize| match seed {
+            Some(seed) if seed % 4 > 0 => {
+                splitmix64(seed ^ u64::from(self.operations[index].session.0))
+            }
             _ => 0,
         };
         let first = &self.window[..self.window.len().min(WINDOW)];
-        let is_awaited = |place: usize| {
-            let wrote = self.cells[place].wrote;
+        let is_awaited = |index: usize| {
+            let wrote = self.cells[index].wrote;
             first.iter().any(|head| self.cells[*head].saw == wrote)
         };
-        let possible = self.window.iter().copied().filter(|it| self.is_way(*it));
-        let known = match dice % calm {
-            0 => possible.min_by_key(|place| mixed(dice ^ *place as u64)),
-            _ => possible.min_by_key(|place| {
+        let possible = self
+            .window
+            .iter()
+            .copied()
+            .filter(|head| self.is_candidate(*head));
+        let known = match random % random_one_in {
+            0 => possible.min_by_key(|index| splitmix64(random ^ *index as u64)),
+            _ => possible.min_by_key(|index| {
                 // What has found its value may not get another chance.
-                let Cells { saw, shuns, .. } = self.cells[*place];
-                let is_blind = saw.or(shuns).is_none();
-                let has_haste = seed.is_none_or(|seed| seed % 8 < 4);
-                let later = has_haste.then(|| (is_blind, is_blind && !is_awaited(*place)));
-                (later, rank(*place))
+                let Cells { saw, excludes, .. } = self.cells[*index];
+                let is_blind = saw.or(excludes).is_none();
+                let prefers_readers = seed.is_none_or(|seed| seed % 8 < 4);
+                let later = prefers_readers.then(|| (is_blind, is_blind && !is_awaited(*index)));
+                (later, rank(*index))
             }),
         };
         // Operations of unknown outcome can wait, so they are mostly kept for dead ends.
-        if known.is_some() && !(dice >> 16).is_multiple_of(4 * calm + 8) {
+        if known.is_some() && !(random >> 16).is_multiple_of(4 * random_one_in + 8) {
             return known;
         }
-        let (late, early) = (self.window).split_at((dice >> 8) as usize % self.window.len().max(1));
+        let (late, early) =
+            (self.window).split_at((random >> 8) as usize % self.window.len().max(1));
         let mut heads = early.iter().chain(late);
-        let unknown = heads.find_map(|head| self.unknown_for(*head, dice >> 32));
+        let unknown = heads.find_map(|head| self.unknown_for(*head, random >> 32));
         unknown.or(known)
     }
 
     /// Whether an operation can come next, and overwrites no value that is needed and that nobody will write again.
-    fn is_way(&self, place: usize) -> bool {
-        let (cells, held) = (self.cells[place], self.held_by(place));
-        let (wanted, written) = self.counts[held];
-        let own = u32::from(cells.saw == Some(held) && self.operations[place].ends.is_some());
+    fn is_candidate(&self, index: usize) -> bool {
+        let (cells, held) = (self.cells[index], self.held_by(index));
+        let Counts { wanted, written } = self.counts[held];
+        let own_reads = u32::from(cells.saw == Some(held) && self.operations[index].ends.is_some());
         cells.fits(held)
-            && (cells.wrote.is_none_or(|it| it == held) || written > 0 || wanted <= own)
+            && (cells.wrote.is_none_or(|cell| cell == held) || written > 0 || wanted <= own_reads)
     }
 
     /// An operation of unknown outcome that lets a session go on, or that leads to a swap which does.
-    fn unknown_for(&self, head: usize, dice: u64) -> Option<usize> {
+    fn unknown_for(&self, head: usize, random: u64) -> Option<usize> {
         let (cells, key) = (self.cells[head], self.operations[head].key);
         if cells.fits(self.held_by(head)) {
             return None;
         }
         let ready = |wrote: Option<usize>| {
             let from = self.classes.partition_point(|class| class.0 < wrote);
-            let count = self.classes[from..].partition_point(|it| wrote.is_none() || it.0 == wrote);
+            let count =
+                self.classes[from..].partition_point(|class| wrote.is_none() || class.0 == wrote);
             let ready = self.ready[from..from + count.min(4 * WINDOW)].iter();
             ready.filter_map(|ready| ready.last().copied())
         };
         let to = |wrote: Option<usize>| {
-            let helpful = ready(wrote).filter(|place| {
-                self.operations[*place].key == key
-                    && self.cells[*place].wrote != Some(self.held_by(head))
-                    && self.is_way(*place)
+            let helpful = ready(wrote).filter(|index| {
+                self.operations[*index].key == key
+                    && self.cells[*index].wrote != Some(self.held_by(head))
+                    && self.is_candidate(*index)
             });
-            helpful.min_by_key(|place| mixed(dice ^ *place as u64))
+            helpful.min_by_key(|index| splitmix64(random ^ *index as u64))
         };
         to(cells.saw).or_else(|| ready(cells.saw).find_map(|swap| to(Some(self.cells[swap].saw?))))
     }

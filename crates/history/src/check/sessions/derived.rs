@@ -1,11 +1,13 @@
-//! Session guarantees if the order of the versions has to be derived.
+//! Checks a session guarantee on one key whose order of versions is not given, and has to be derived.
 //!
 //! The pairs of versions whose order is certain are edges, and so is what the guarantee asks for. An order with all
-//! of them exists unless they form a circle.
+//! of them exists unless they form a cycle.
+//!
+//! A [`Mention`] is a value that a session read or wrote. If values repeat, several versions are *candidates* for one mention.
 
 use crate::check::lists::Lists;
-use crate::check::sessions::circles::Graph;
-use crate::check::sessions::{Guarantee, Judged, Known, Mention, sessions, swapped};
+use crate::check::sessions::cycles::Graph;
+use crate::check::sessions::{Guarantee, KeyVerdict, Known, Mention, sessions, swapped};
 use crate::{Operation, Steps, ValueId};
 
 /// How many pairs of versions are compared at most for one pair of operations.
@@ -13,10 +15,10 @@ const COMPARED_MAX: usize = 64;
 
 /// If the verdict is already open, only this many of the versions that a session had read are compared with what it
 /// writes.
-const LATEST: usize = 16;
+const RECENT_MAX: usize = 16;
 
 /// A version that a session knew, with the likeliest candidate for it.
-type Asked = (Mention, Option<Version>);
+type KnownVersion = (Mention, Option<Version>);
 
 /// A version: the initial one, or the one that a write installed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -26,11 +28,11 @@ enum Version {
 }
 
 impl Version {
-    /// Its node in the graph.
+    /// The version's node in the graph.
     fn node(self) -> usize {
         match self {
             Version::Initial => 0,
-            Version::Of(place) => place + 1,
+            Version::Of(index) => index + 1,
         }
     }
 }
@@ -41,86 +43,98 @@ pub(super) fn judge(
     initial: ValueId,
     guarantee: Guarantee,
     steps: &mut Steps,
-) -> Judged {
-    let versions = Versions::of(operations, initial);
-    let sessions = sessions(operations, |place| {
-        versions.is_installed(place) != Some(false)
+) -> KeyVerdict {
+    let versions = Versions::new(operations, initial);
+    let sessions = sessions(operations, |index| {
+        versions.is_installed(index) != Some(false)
     });
     let mut graph = versions.graph();
     // There may be no order at all, for example if two swaps found what the other one wrote.
-    let is_possible = !graph.has_circle();
-    let mut verdict = Judged::Untested;
+    let has_an_order = !graph.has_cycle();
+    let mut verdict = KeyVerdict::Untested;
     for session in &sessions {
         let mut known = Known::default();
-        // `past` is the graph's node for everything that the session knew. `last` is what it knew last, and `recent`
-        // is all of it.
+        // `past` is the graph's node for all versions that the session knew. `last` is the one that it learnt last. `recent`
+        // lists them all, but only for writes follow reads.
         let mut past: Option<usize> = None;
-        let mut last: Option<Asked> = None;
-        let mut recent: Vec<Asked> = Vec::new();
+        let mut last: Option<KnownVersion> = None;
+        let mut recent: Vec<KnownVersion> = Vec::new();
         for mention in session {
             for before in known.before(mention).to_vec() {
-                let asked = (before, versions.likeliest(&before));
-                last = Some(asked);
+                let earlier = (before, versions.likeliest(&before));
+                last = Some(earlier);
                 if guarantee == Guarantee::WritesFollowReads {
-                    recent.push(asked);
+                    recent.push(earlier);
                 }
-                if let Some(version) = versions.only(&before) {
-                    let all = graph.node();
-                    graph.edge(version.node(), all, Some(before.place));
-                    if guarantee != Guarantee::ReadYourWrites {
-                        past.into_iter()
-                            .for_each(|past| graph.edge(past, all, None));
+                if let Some(version) = versions.unique_version(&before) {
+                    let known_node = graph.node();
+                    graph.edge(version.node(), known_node, Some(before.operation));
+                    if guarantee != Guarantee::ReadYourWrites
+                        && let Some(past) = past
+                    {
+                        graph.edge(past, known_node, None);
                     }
-                    past = Some(all);
+                    past = Some(known_node);
                 } else if guarantee == Guarantee::ReadYourWrites {
                     past = None;
                 }
             }
-            if mention.wrote == guarantee.asks_writes() {
-                let asked = match guarantee {
+            if mention.wrote == guarantee.ends_with_write() {
+                let earlier = match guarantee {
                     // Once the verdict is open, only the latest ones can still change it.
-                    Guarantee::WritesFollowReads if verdict == Judged::Unknown => {
-                        &recent[recent.len().saturating_sub(LATEST)..]
+                    Guarantee::WritesFollowReads if verdict == KeyVerdict::Unknown => {
+                        &recent[recent.len().saturating_sub(RECENT_MAX)..]
                     }
                     Guarantee::WritesFollowReads => recent.as_slice(),
                     _ => last.as_slice(),
                 };
-                let is_sure = !mention.wrote || versions.is_installed(mention.place) == Some(true);
-                let then = versions.likeliest(mention);
-                for (before, likeliest) in asked {
-                    let is_open = !is_possible || !is_sure || versions.is_open(*likeliest, then);
-                    if is_open || !steps.take(1) {
-                        verdict = Judged::Unknown;
+                let took_effect =
+                    !mention.wrote || versions.is_installed(mention.operation) == Some(true);
+                let current = versions.likeliest(mention);
+                for (before, likeliest) in earlier {
+                    let is_open =
+                        !has_an_order || !took_effect || versions.is_open(*likeliest, current);
+                    if is_open || !steps.spend(1) {
+                        verdict = KeyVerdict::Unknown;
                         continue;
                     }
                     match versions.compare(before, mention) {
-                        Compared::Before if verdict == Judged::Untested => verdict = Judged::Yes,
+                        Compared::Before if verdict == KeyVerdict::Untested => {
+                            verdict = KeyVerdict::Yes
+                        }
                         Compared::Before => {}
                         Compared::After(mut lines) => {
-                            lines.extend([before.place, mention.place]);
-                            return Judged::No(lines);
+                            lines.extend([before.operation, mention.operation]);
+                            return KeyVerdict::No(lines);
                         }
-                        Compared::Open => verdict = Judged::Unknown,
+                        Compared::Open => verdict = KeyVerdict::Unknown,
                     }
                 }
-                if let (Some(past), Some(version), true) = (past, versions.only(mention), is_sure) {
-                    graph.edge(past, version.node(), Some(mention.place));
+                if took_effect
+                    && let Some(past) = past
+                    && let Some(version) = versions.unique_version(mention)
+                {
+                    graph.edge(past, version.node(), Some(mention.operation));
                 }
             }
-            if mention.wrote == guarantee.is_of_own() {
+            if mention.wrote == guarantee.starts_from_write() {
                 known.open.push(*mention);
             }
         }
     }
-    let shown = |way: &[(usize, Option<usize>)]| {
-        let writes = way
+    let operations_of = |path: &[(usize, Option<usize>)]| {
+        let writes = path
             .iter()
             .filter(|(node, _)| (1..=operations.len()).contains(node));
-        let writes = writes.flat_map(|(node, _)| versions.shown(node - 1));
-        writes.chain(way.iter().filter_map(|(_, by)| *by)).collect()
+        let writes = writes.flat_map(|(node, _)| versions.evidence(node - 1));
+        writes
+            .chain(path.iter().filter_map(|(_, reason)| *reason))
+            .collect()
     };
     match verdict {
-        Judged::Unknown if is_possible => graph.circle(steps, &shown).map_or(verdict, Judged::No),
+        KeyVerdict::Unknown if has_an_order => graph
+            .cycle(steps, &operations_of)
+            .map_or(verdict, KeyVerdict::No),
         verdict => verdict,
     }
 }
@@ -131,7 +145,7 @@ enum Compared {
     Before,
     /// In every order, the first is later. These operations show it.
     After(Vec<usize>),
-    /// It depends on the order.
+    /// The answer depends on the order.
     Open,
 }
 
@@ -139,25 +153,26 @@ enum Compared {
 struct Versions<'a> {
     operations: &'a [Operation],
     initial: ValueId,
-    /// By operation, another one that certainly saw what it wrote.
+    /// For each operation, another one that certainly saw what it wrote.
     seen_by: Vec<Option<usize>>,
-    /// By operation, whether somebody may have seen what it wrote.
+    /// For each operation, whether somebody may have seen what it wrote.
     may_be_seen: Vec<bool>,
-    /// By version, with the initial one at 0: its number, and the end of the numbers that certainly come after it.
-    after: Vec<(usize, usize)>,
+    /// For each version, with the initial one at 0: its preorder number in the tree of [`Self::number_tree`], and the end of
+    /// its subtree, whose versions certainly come after it.
+    subtrees: Vec<(usize, usize)>,
     /// Each written value, with an operation that may have written it.
     writers: Vec<(ValueId, usize)>,
-    /// By operation, its possible writers: the first place in `writers`, and how many there are. They wrote what it
-    /// saw, and began before it ended.
+    /// For each operation, its possible writers: the first index in `writers`, and how many there are. These wrote what it saw,
+    /// and began before it ended.
     seen: Vec<(u32, u32)>,
 }
 
 impl<'a> Versions<'a> {
-    fn of(operations: &'a [Operation], initial: ValueId) -> Self {
+    fn new(operations: &'a [Operation], initial: ValueId) -> Self {
         let mut by_value: Vec<(ValueId, usize)> = operations
             .iter()
             .enumerate()
-            .filter_map(|(place, operation)| Some((operation.wrote()?, place)))
+            .filter_map(|(index, operation)| Some((operation.wrote()?, index)))
             .collect();
         by_value.sort_unstable();
         let seen = operations.iter().map(|operation| {
@@ -177,12 +192,12 @@ impl<'a> Versions<'a> {
             initial,
             seen_by: vec![None; operations.len()],
             may_be_seen: vec![false; operations.len()],
-            after: Vec::new(),
+            subtrees: Vec::new(),
             writers: by_value,
             seen,
         };
-        // By the place of a value's first writer: how many of its writers may have been seen.
-        let mut upto = vec![0; versions.writers.len()];
+        // By the index of a value's first writer: how many of its writers may have been seen.
+        let mut seen_counts = vec![0; versions.writers.len()];
         for (reader, operation) in operations.iter().enumerate() {
             let Some(value) = operation.saw() else {
                 continue;
@@ -195,38 +210,39 @@ impl<'a> Versions<'a> {
                 None => {
                     let (first, count) = versions.seen[reader];
                     if count > 0 {
-                        upto[first as usize] = upto[first as usize].max(count as usize);
+                        seen_counts[first as usize] =
+                            seen_counts[first as usize].max(count as usize);
                     }
                 }
             }
         }
-        for (first, count) in upto.into_iter().enumerate() {
+        for (first, count) in seen_counts.into_iter().enumerate() {
             for (_, writer) in &versions.writers[first..first + count] {
                 versions.may_be_seen[*writer] = true;
             }
         }
-        versions.after = versions.numbered();
+        versions.subtrees = versions.number_tree();
         versions
     }
 
     /// The versions as a tree: the parent of a swap is the version that it found, and the parent of every other
-    /// write is the initial value. Swaps that form a circle are left out. Returns the number of each node, and
+    /// write is the initial value. Swaps that form a cycle are left out. Returns the number of each node, and
     /// one more than the last number below it.
-    fn numbered(&self) -> Vec<(usize, usize)> {
+    fn number_tree(&self) -> Vec<(usize, usize)> {
         let nodes = self.operations.len() + 1;
-        let mut under: Vec<(usize, u32)> = Vec::new();
-        for (place, operation) in self.operations.iter().enumerate() {
+        let mut children: Vec<(usize, u32)> = Vec::new();
+        for (index, operation) in self.operations.iter().enumerate() {
             if operation.wrote().is_none() {
                 continue;
             }
-            let from = swapped(operation).and_then(|from| self.source(place, from));
+            let from = swapped(operation).and_then(|from| self.source(index, from));
             let parent = match from {
                 Some(Version::Of(from)) => from + 1,
                 _ => 0,
             };
-            under.push((parent, place as u32 + 1));
+            children.push((parent, index as u32 + 1));
         }
-        let under = Lists::of(nodes, under.iter().copied());
+        let children = Lists::new(nodes, children.iter().copied());
         let mut numbers = vec![(usize::MAX, 0); nodes];
         let (mut next, mut path) = (0, vec![(0, 0)]);
         while let Some((node, child)) = path.pop() {
@@ -234,7 +250,7 @@ impl<'a> Versions<'a> {
                 numbers[node].0 = next;
                 next += 1;
             }
-            match under.get(node).get(child) {
+            match children.get(node).get(child) {
                 Some(below) => path.extend([(node, child + 1), (*below as usize, 0)]),
                 None => numbers[node].1 = next,
             }
@@ -245,7 +261,8 @@ impl<'a> Versions<'a> {
     /// The version that an operation saw, if there is only one candidate.
     fn source(&self, reader: usize, value: ValueId) -> Option<Version> {
         let mut sources = self.sources(reader, value);
-        sources.next().filter(|_| sources.next().is_none())
+        let first = sources.next()?;
+        sources.next().is_none().then_some(first)
     }
 
     /// The versions that an operation may have seen.
@@ -259,11 +276,11 @@ impl<'a> Versions<'a> {
         first.into_iter().chain(others.map(Version::Of))
     }
 
-    fn mentioned(&self, mention: &Mention) -> Vec<Version> {
+    fn candidates(&self, mention: &Mention) -> Vec<Version> {
         if mention.wrote {
-            vec![Version::Of(mention.place)]
+            vec![Version::Of(mention.operation)]
         } else {
-            (self.sources(mention.place, mention.value))
+            (self.sources(mention.operation, mention.value))
                 .take(COMPARED_MAX + 1)
                 .collect()
         }
@@ -272,73 +289,75 @@ impl<'a> Versions<'a> {
     /// The latest version that may be mentioned.
     fn likeliest(&self, mention: &Mention) -> Option<Version> {
         if mention.wrote {
-            Some(Version::Of(mention.place))
+            Some(Version::Of(mention.operation))
         } else {
-            self.sources(mention.place, mention.value).next_back()
+            self.sources(mention.operation, mention.value).next_back()
         }
     }
 
     /// Whether the order of two candidates is not certain. This is quick to check, and if so, the others don't
     /// matter.
     fn is_open(&self, before: Option<Version>, then: Option<Version>) -> bool {
-        before.zip(then).is_none_or(|(one, other)| {
-            one != other && !self.is_forced(one, other) && !self.is_forced(other, one)
+        before.zip(then).is_none_or(|(op, other)| {
+            op != other && !self.is_forced(op, other) && !self.is_forced(other, op)
         })
     }
 
     /// The version that is mentioned, if there is only one candidate.
-    fn only(&self, mention: &Mention) -> Option<Version> {
+    fn unique_version(&self, mention: &Mention) -> Option<Version> {
         if mention.wrote {
-            Some(Version::Of(mention.place))
+            Some(Version::Of(mention.operation))
         } else {
-            self.source(mention.place, mention.value)
+            self.source(mention.operation, mention.value)
         }
     }
 
     /// Whether the first version comes before the second in every order.
-    fn is_forced(&self, one: Version, other: Version) -> bool {
+    fn is_forced(&self, earlier: Version, later: Version) -> bool {
         let number = |version: Version| match version {
-            Version::Initial => self.after[0],
-            Version::Of(place) => self.after[place + 1],
+            Version::Initial => self.subtrees[0],
+            Version::Of(later_number) => self.subtrees[later_number + 1],
         };
-        let ((from, upto), (place, _)) = (number(one), number(other));
-        one != other && from < place && place < upto
+        let ((from, end), (later_number, _)) = (number(earlier), number(later));
+        earlier != later && from < later_number && later_number < end
     }
 
     /// Whether a write took effect; `None` if that is not known.
-    fn is_installed(&self, place: usize) -> Option<bool> {
-        match (self.operations[place].ends, self.seen_by[place]) {
-            (None, None) => (!self.may_be_seen[place]).then_some(false),
+    fn is_installed(&self, index: usize) -> Option<bool> {
+        match (self.operations[index].ends, self.seen_by[index]) {
+            (None, None) => (!self.may_be_seen[index]).then_some(false),
             _ => Some(true),
         }
     }
 
     /// A write, and if its outcome is unknown, an operation that saw it.
-    fn shown(&self, place: usize) -> Vec<usize> {
-        let is_told = self.operations[place].ends.is_some();
-        let by = self.seen_by[place].filter(|_| !is_told);
-        by.into_iter().chain([place]).collect()
+    fn evidence(&self, index: usize) -> Vec<usize> {
+        let has_returned = self.operations[index].ends.is_some();
+        let reader = if has_returned {
+            None
+        } else {
+            self.seen_by[index]
+        };
+        reader.into_iter().chain([index]).collect()
     }
 
     fn compare(&self, before: &Mention, then: &Mention) -> Compared {
-        let (befores, thens) = (self.mentioned(before), self.mentioned(then));
+        let (befores, thens) = (self.candidates(before), self.candidates(then));
         if befores.is_empty() || thens.is_empty() || befores.len() * thens.len() > COMPARED_MAX {
             return Compared::Open;
         }
         let all = |holds: &dyn Fn(Version, Version) -> bool| {
-            befores
-                .iter()
-                .all(|one| thens.iter().all(|other| holds(*one, *other)))
+            befores.iter().all(|a| thens.iter().all(|b| holds(*a, *b)))
         };
-        if all(&|one, other| one == other || self.is_forced(one, other)) {
+        if all(&|a, b| a == b || self.is_forced(a, b)) {
             return Compared::Before;
         }
-        if all(&|one, other| one != other && self.is_forced(other, one)) {
-            let of = |version: &Version| match version {
+        if all(&|a, b| a != b && self.is_forced(b, a)) {
+            let evidence_of = |version: &Version| match version {
                 Version::Initial => Vec::new(),
-                Version::Of(place) => self.shown(*place),
+                Version::Of(index) => self.evidence(*index),
             };
-            return Compared::After(befores.iter().chain(&thens).flat_map(of).collect());
+            return Compared::After(befores.iter().chain(&thens).flat_map(evidence_of).collect());
         }
         Compared::Open
     }
@@ -346,14 +365,14 @@ impl<'a> Versions<'a> {
     /// A graph with all versions and the edges that are certain.
     fn graph(&self) -> Graph {
         let mut graph = Graph::new(self.operations.len() + 1);
-        for (place, operation) in self.operations.iter().enumerate() {
+        for (index, operation) in self.operations.iter().enumerate() {
             if operation.wrote().is_none() {
                 continue;
             }
-            let node = Version::Of(place).node();
+            let node = Version::Of(index).node();
             graph.edge(Version::Initial.node(), node, None);
-            if let Some(from) = swapped(operation).and_then(|from| self.source(place, from)) {
-                graph.edge(from.node(), node, Some(place));
+            if let Some(from) = swapped(operation).and_then(|from| self.source(index, from)) {
+                graph.edge(from.node(), node, Some(index));
             }
         }
         graph

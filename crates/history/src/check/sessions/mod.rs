@@ -1,4 +1,4 @@
-//! The four session guarantees. Each key is judged by the order of its versions.
+//! Checks the four session guarantees. Each key is judged by the order of its versions.
 //!
 //! A version is a value that a write installed, or the initial value. Each guarantee is about pairs of
 //! versions, where the first must not come later than the second:
@@ -11,16 +11,16 @@
 //! A swap is a read and then a write. A write whose outcome is unknown comes before nothing. It comes after
 //! others only if somebody saw it or `version_order` has it.
 //!
-//! If the key has a `version_order`, that is the order ([`given`]), and a value that is not in it has no place.
-//! If not, the order is derived as far as possible ([`derived`]): the initial value is first, and the value that
+//! If the key has a `version_order`, that is the order ([`given`]), and a value that is not in it has no position.
+//! Otherwise the order is derived as far as possible ([`derived`]): the initial value is first, and the value that
 //! a swap found precedes the one that it wrote. Real time does not count, because a store with wrong clocks may
 //! order writes in another way without breaking anything. With a derived order, `no` means that no possible order
 //! keeps the guarantee, and `yes` that every one does. If the operations on the key are linearizable, that order
 //! keeps all four guarantees, and the verdict is `yes`. Otherwise it is `unknown`.
 //!
 //! The two guarantees about writes also reach across keys: whoever has seen a write must see what its session had written, or
-//! read, of other keys before. [`pairs`] judges that. It also judges all four by the times of the writes, if one primary took
-//! them all.
+//! read, of other keys before. [`pairs`] judges that. That module also judges all four by the times of the writes, if one
+//! primary took them all.
 //!
 //! A guarantee is untested if no session did anything that it is about. The order of writes is untested if
 //! nobody read the key and no order is given. Reads that all return nothing don't test monotonic reads.
@@ -30,7 +30,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use crate::check::sessions::pairs::Pairs;
 use crate::{Action, History, Operation, Scalar, Steps, ValueId, Verdict};
 
-mod circles;
+mod cycles;
 mod derived;
 mod given;
 mod overwritten;
@@ -55,11 +55,11 @@ pub(crate) enum Guarantee {
 
 /// The result for the operations on one key.
 #[derive(Clone, Debug, PartialEq, Eq)]
-enum Judged {
+enum KeyVerdict {
     /// No session did anything that the guarantee is about.
     Untested,
     Yes,
-    /// These operations, by their places, show that it is broken. There may be more than are needed.
+    /// These operations, by their indices, show that the guarantee is broken. There may be more than are needed.
     No(Vec<usize>),
     Unknown,
 }
@@ -67,8 +67,8 @@ enum Judged {
 /// A version that a session saw or wrote.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct Mention {
-    /// The operation, by its place.
-    place: usize,
+    /// The operation's index.
+    operation: usize,
     value: ValueId,
     /// Whether the session wrote the value. If not, it saw it.
     wrote: bool,
@@ -80,8 +80,8 @@ struct Mention {
 impl Mention {
     /// Whether the session knew this version before the other operation began.
     fn is_over(&self, other: &Mention) -> bool {
-        self.place != other.place && self.ends.is_some_and(|ends| ends <= other.begins)
-            || self.place == other.place && !self.wrote && other.wrote
+        self.operation != other.operation && self.ends.is_some_and(|ends| ends <= other.begins)
+            || self.operation == other.operation && !self.wrote && other.wrote
     }
 }
 
@@ -96,8 +96,8 @@ pub(crate) struct Context {
     pub(crate) converges: bool,
 }
 
-/// Completes the verdict of [`judge`] with what only a session's own order, all keys together, or the times of one primary
-/// can show.
+/// Completes `by_key`, the verdict of [`judge`], with what only a session's own order, all keys together, or the times of one
+/// primary can show.
 pub(crate) fn complete(
     history: &History,
     guarantee: Guarantee,
@@ -112,7 +112,7 @@ pub(crate) fn complete(
     {
         return Some(Verdict::No(lines));
     }
-    let reaches_across = guarantee.asks_writes() && history.keys.len() > 1;
+    let reaches_across = guarantee.ends_with_write() && history.keys.len() > 1;
     let times_may_help = context.has_one_primary && by_key == Some(Verdict::Unknown);
     if matches!(by_key, Some(Verdict::No(_))) || !(reaches_across || times_may_help) {
         return by_key;
@@ -157,28 +157,28 @@ pub(crate) fn judge(
     for (key, operations) in history.by_key().iter().enumerate() {
         let initial = history.initial[key];
         let order = history.version_order[key].as_deref();
-        let says_something =
+        let is_informative =
             || guarantee != Guarantee::MonotonicReads || rereads_a_value(history, operations);
         if order.is_none() && linearizable[key] {
             // The order that explains these operations also keeps the guarantee.
-            let is_shown = operations.iter().any(Operation::is_answer);
-            if is_shown && is_tested(operations, guarantee) && says_something() {
+            let is_observed = operations.iter().any(Operation::is_observation);
+            if is_observed && is_tested(operations, guarantee) && is_informative() {
                 verdict = verdict.or(Some(Verdict::Yes));
             }
             continue;
         }
         match judge_key(operations, initial, order, guarantee, steps) {
-            Judged::Untested => {}
-            Judged::Yes | Judged::Unknown if !says_something() => {}
-            Judged::Yes => verdict = verdict.or(Some(Verdict::Yes)),
-            Judged::No(some) => {
-                let few = fewest(operations, some, &mut |some| {
-                    let judged = judge_key(some, initial, order, guarantee, steps);
-                    matches!(judged, Judged::No(_))
+            KeyVerdict::Untested => {}
+            KeyVerdict::Yes | KeyVerdict::Unknown if !is_informative() => {}
+            KeyVerdict::Yes => verdict = verdict.or(Some(Verdict::Yes)),
+            KeyVerdict::No(subset) => {
+                let minimal = shrink_proof(operations, subset, &mut |subset| {
+                    let judged = judge_key(subset, initial, order, guarantee, steps);
+                    matches!(judged, KeyVerdict::No(_))
                 });
-                return Some(Verdict::No(crate::proof::evidence::lines(&few)));
+                return Some(Verdict::No(crate::proof::evidence::lines(&minimal)));
             }
-            Judged::Unknown => verdict = Some(Verdict::Unknown),
+            KeyVerdict::Unknown => verdict = Some(Verdict::Unknown),
         }
     }
     verdict
@@ -220,20 +220,21 @@ fn is_tested(operations: &[Operation], guarantee: Guarantee) -> bool {
         .filter_map(|operation| Some((operation.saw()?, operation.ends)));
     let mut seen: Vec<_> = seen.collect();
     seen.sort_unstable();
-    let may_be_seen = |place: usize| {
-        let upto = seen.partition_point(|(value, _)| Some(*value) <= operations[place].wrote());
+    let may_be_seen = |index: usize| {
+        let upto = seen.partition_point(|(value, _)| Some(*value) <= operations[index].wrote());
         let last = upto.checked_sub(1).map(|last| seen[last]);
         last.is_some_and(|(value, ends)| {
-            Some(value) == operations[place].wrote() && ends >= Some(operations[place].begins)
+            Some(value) == operations[index].wrote() && ends >= Some(operations[index].begins)
         })
     };
     sessions(operations, may_be_seen).iter().any(|session| {
         let mut known: Option<Mention> = None;
         session.iter().any(|mention| {
-            let is_asked = mention.wrote == guarantee.asks_writes()
+            let is_asked = mention.wrote == guarantee.ends_with_write()
                 && known.is_some_and(|known| known.is_over(mention));
             let is_first = known.is_none_or(|known| mention.ends < known.ends);
-            if mention.wrote == guarantee.is_of_own() && mention.ends.is_some() && is_first {
+            if mention.wrote == guarantee.starts_from_write() && mention.ends.is_some() && is_first
+            {
                 known = Some(*mention);
             }
             is_asked
@@ -247,7 +248,7 @@ fn judge_key(
     order: Option<&[ValueId]>,
     guarantee: Guarantee,
     steps: &mut Steps,
-) -> Judged {
+) -> KeyVerdict {
     match order {
         Some(order) => given::judge(operations, initial, order, guarantee),
         None => derived::judge(operations, initial, guarantee, steps),
@@ -255,18 +256,18 @@ fn judge_key(
 }
 
 /// Leaves out operations that are not needed, one after another.
-fn fewest(
+fn shrink_proof(
     operations: &[Operation],
-    mut some: Vec<usize>,
+    mut subset: Vec<usize>,
     proves: &mut dyn FnMut(&[Operation]) -> bool,
 ) -> Vec<Operation> {
-    some.sort_unstable();
-    some.dedup();
-    let mut kept: Vec<Operation> = some.iter().map(|place| operations[*place]).collect();
+    subset.sort_unstable();
+    subset.dedup();
+    let mut kept: Vec<Operation> = subset.iter().map(|index| operations[*index]).collect();
     if !proves(&kept) {
         kept = operations.to_vec();
     }
-    // Of a long proof, it tries to leave out many operations at a time. That costs little more than to judge them.
+    // Of a long proof, this tries to leave out many operations at a time. That costs little more than to judge them.
     let mut chunk = if kept.len() > TRIED_MAX {
         kept.len().div_ceil(2)
     } else {
@@ -295,12 +296,12 @@ fn fewest(
 
 impl Guarantee {
     /// Whether the earlier version is one that the session wrote. If not, it is one that the session saw.
-    fn is_of_own(self) -> bool {
+    fn starts_from_write(self) -> bool {
         matches!(self, Guarantee::ReadYourWrites | Guarantee::MonotonicWrites)
     }
 
     /// Whether the later version is one that the session wrote. If not, it is one that the session saw.
-    fn asks_writes(self) -> bool {
+    fn ends_with_write(self) -> bool {
         matches!(
             self,
             Guarantee::MonotonicWrites | Guarantee::WritesFollowReads
@@ -312,13 +313,13 @@ impl Guarantee {
 /// included only if `installed` says that it took effect.
 fn sessions(operations: &[Operation], installed: impl Fn(usize) -> bool) -> Vec<Vec<Mention>> {
     let mut sessions: Vec<Vec<Mention>> = Vec::new();
-    for (place, operation) in operations.iter().enumerate() {
+    for (index, operation) in operations.iter().enumerate() {
         let session = operation.session.0 as usize;
         if sessions.len() <= session {
             sessions.resize(session + 1, Vec::new());
         }
         let mention = |value: ValueId, wrote: bool| Mention {
-            place,
+            operation: index,
             value,
             wrote,
             begins: operation.begins,
@@ -326,9 +327,11 @@ fn sessions(operations: &[Operation], installed: impl Fn(usize) -> bool) -> Vec<
         };
         let saw = operation.saw();
         sessions[session].extend(saw.map(|value| mention(value, false)));
-        let wrote = operation.wrote();
-        let wrote = wrote.filter(|_| operation.ends.is_some() || installed(place));
-        sessions[session].extend(wrote.map(|value| mention(value, true)));
+        if let Some(value) = operation.wrote()
+            && (operation.ends.is_some() || installed(index))
+        {
+            sessions[session].push(mention(value, true));
+        }
     }
     sessions
 }

@@ -1,13 +1,14 @@
-//! A session that reads a value which it has itself overwritten. That breaks read your writes in any order of the versions.
-//! It has overwritten what it had written or read before its last write.
+//! Finds a session that reads a value which it has itself overwritten. That breaks read your writes in any order of the versions.
+//!
+//! A session has overwritten whatever it had written or read before its last write.
 
 use std::collections::BTreeMap;
 
 use crate::proof::evidence::lines;
 use crate::{History, Operation, ValueId};
 
-/// The lines of such a read, of the session's last write, of all writes of the value, and of an earlier read of it, if that
-/// is how the session knew it.
+/// Returns the lines of such a read, of the session's last write, of all writes of the value, and of an earlier read of it, if
+/// that is how the session knew it.
 pub(super) fn proof(history: &History) -> Option<Vec<u32>> {
     history
         .by_key()
@@ -15,81 +16,84 @@ pub(super) fn proof(history: &History) -> Option<Vec<u32>> {
         .enumerate()
         .find_map(|(key, operations)| {
             let order = history.version_order[key].as_deref().unwrap_or_default();
-            of_key(operations, history.initial[key], order)
+            proof_for_key(operations, history.initial[key], order)
         })
 }
 
 /// The writes of one value.
 #[derive(Default)]
 struct Writes {
-    places: Vec<usize>,
+    indices: Vec<usize>,
     /// Whether a version with this value may come from elsewhere than the acknowledged writes of one session.
     has_other_source: bool,
     /// When the last of them ended.
     ended: Option<u32>,
     /// How often the given order has the value.
-    ordered: usize,
+    count_in_order: usize,
 }
 
-fn of_key(operations: &[Operation], initial: ValueId, order: &[ValueId]) -> Option<Vec<u32>> {
+fn proof_for_key(
+    operations: &[Operation],
+    initial: ValueId,
+    order: &[ValueId],
+) -> Option<Vec<u32>> {
     let mut by_value: BTreeMap<ValueId, Writes> = BTreeMap::new();
-    for (place, write) in operations.iter().enumerate() {
+    for (index, write) in operations.iter().enumerate() {
         let Some(value) = write.wrote() else { continue };
         let writes = by_value.entry(value).or_default();
-        writes.places.push(place);
+        writes.indices.push(index);
         writes.ended = writes.ended.max(write.ends);
         writes.has_other_source |= value == initial
             || write.ends.is_none()
-            || operations[writes.places[0]].session != write.session;
+            || operations[writes.indices[0]].session != write.session;
     }
     for value in order {
         by_value
             .entry(*value)
-            .and_modify(|writes| writes.ordered += 1);
+            .and_modify(|writes| writes.count_in_order += 1);
     }
     // By session: its last acknowledged write.
     let mut last_writes: BTreeMap<u32, usize> = BTreeMap::new();
     // By session and value: its first read of that.
     let mut first_reads: BTreeMap<(u32, ValueId), usize> = BTreeMap::new();
-    for (place, operation) in operations.iter().enumerate() {
+    for (index, operation) in operations.iter().enumerate() {
         let seen = operation.saw().map(|value| {
-            (
-                value,
-                *first_reads
-                    .entry((operation.session.0, value))
-                    .or_insert(place),
-            )
+            let first_read = first_reads
+                .entry((operation.session.0, value))
+                .or_insert(index);
+            (value, *first_read)
         });
         if let Some((value, first_read)) = seen
             && let Some(writes) = by_value.get(&value)
             && let Some(last) = last_writes.get(&operation.session.0).copied()
-            && writes.ordered <= writes.places.len()
+            && writes.count_in_order <= writes.indices.len()
             && operations[last].ends <= Some(operation.begins)
         {
-            let is_over = |ends: Option<u32>| ends.is_some_and(|it| it <= operations[last].begins);
+            let precedes_last_write =
+                |ends: Option<u32>| ends.is_some_and(|end| end <= operations[last].begins);
             let had_written = !writes.has_other_source
-                && operations[writes.places[0]].session == operation.session
-                && writes.places.last() < Some(&last)
-                && is_over(writes.ended);
+                && operations[writes.indices[0]].session == operation.session
+                && writes.indices.last() < Some(&last)
+                && precedes_last_write(writes.ended);
             // If the value has two sources, the two reads may have seen different versions.
             let had_read = value != initial
-                && matches!(writes.places[..], [only] if only != last)
+                && matches!(writes.indices[..], [only] if only != last)
                 && first_read < last
-                && is_over(operations[first_read].ends);
+                && precedes_last_write(operations[first_read].ends);
             if had_written || had_read {
-                let places = writes
-                    .places
+                let indices = writes
+                    .indices
                     .iter()
                     .copied()
                     .chain((!had_written).then_some(first_read))
-                    .chain([last, place]);
+                    .chain([last, index]);
                 return Some(lines(&Vec::from_iter(
-                    places.map(|place| operations[place]),
+                    indices.map(|index| operations[index]),
                 )));
             }
         }
         if operation.wrote().is_some() && operation.ends.is_some() {
-            last_writes.insert(operation.session.0, place);
+            last_writes.insert(operation.session.0, index);
         }
     }
     None

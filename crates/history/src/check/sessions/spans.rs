@@ -1,28 +1,28 @@
-//! What is known about the place of each version in the order of its key.
+//! Bounds the position of each version in the order of its key, from a given `version_order` or from the times of one primary.
 
 use crate::check::sessions::given::Order;
 use crate::{History, KeyId, Operation, ValueId};
 
-/// The earliest and the latest place that a version may have. It is older than another one if its latest place is before the
-/// other's earliest.
+/// The earliest and the latest position that a version may have. A version is older than another one if its latest position is
+/// before the other's earliest.
 #[derive(Clone, Copy)]
 pub(super) struct Span {
     pub(super) earliest: u64,
     pub(super) latest: u64,
-    /// The read whose answer shows the latest place.
+    /// The read whose answer shows the latest position.
     pub(super) shown_by: Option<usize>,
 }
 
 /// The versions of all keys. A write's version has the number of its operation. The initial values come after those.
 pub(super) struct Versions<'a> {
     pub(super) operations: &'a [Operation],
-    /// By operation, the version that it saw.
+    /// For each operation, the version that it saw.
     pub(super) seen: Vec<Option<usize>>,
     /// Whether an operation may have seen one of several versions.
     pub(super) has_choices: bool,
-    /// By version.
+    /// For each version, the bounds of its position.
     pub(super) spans: Vec<Span>,
-    /// By key, whether one primary has installed its writes, each while it was under way.
+    /// For each key, whether one primary has installed its writes, each while it was under way.
     pub(super) is_timed: Vec<bool>,
 }
 
@@ -30,13 +30,13 @@ pub(super) struct Versions<'a> {
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Choice {
     LeaveOpen,
-    /// It saw the last write that began before it ended.
+    /// Assume that it saw the last write that began before it ended.
     Likeliest,
 }
 
 impl<'a> Versions<'a> {
     /// The versions in some operations of a history.
-    pub(super) fn of(
+    pub(super) fn new(
         history: &History,
         operations: &'a [Operation],
         has_one_primary: bool,
@@ -64,8 +64,8 @@ impl<'a> Versions<'a> {
             is_timed: is_timed.collect(),
         };
         versions.find_sources(&history.initial, choice);
-        versions.place_by_time();
-        versions.place_by_order(history);
+        versions.bound_by_time();
+        versions.bound_by_order(history);
         versions
     }
 
@@ -82,39 +82,43 @@ impl<'a> Versions<'a> {
     fn find_sources(&mut self, initial: &[ValueId], choice: Choice) {
         let operations = self.operations;
         let written = operations.iter().enumerate();
-        let written = written
-            .filter_map(|(place, one)| Some((one.key, one.wrote()?, place as u32, one.begins)));
+        let written =
+            written.filter_map(|(index, op)| Some((op.key, op.wrote()?, index as u32, op.begins)));
         let mut writers: Vec<(KeyId, ValueId, u32, u32)> = written.collect();
         writers.sort_unstable();
-        for (reader, one) in operations.iter().enumerate() {
-            let Some(value) = one.saw() else { continue };
-            let from = writers.partition_point(|of| (of.0, of.1) < (one.key, value));
+        for (reader, op) in operations.iter().enumerate() {
+            let Some(value) = op.saw() else { continue };
+            let from = writers.partition_point(|&(key, wrote, ..)| (key, wrote) < (op.key, value));
             let count = writers[from..].partition_point(|&(key, wrote, _, begins)| {
-                (key, wrote) == (one.key, value) && Some(begins) <= one.ends
+                (key, wrote) == (op.key, value) && Some(begins) <= op.ends
             });
             let writes = writers[from..from + count]
                 .iter()
                 .rev()
-                .map(|of| of.2 as usize);
-            let first = (initial[one.key.0 as usize] == value).then(|| self.initial(one.key));
+                .map(|&(_, _, write, _)| write as usize);
+            let first = (initial[op.key.0 as usize] == value).then(|| self.initial(op.key));
             let mut sources = writes.filter(|write| *write != reader).chain(first);
             let (likeliest, is_only) = (sources.next(), sources.next().is_none());
             self.has_choices |= !is_only;
-            self.seen[reader] = likeliest.filter(|_| is_only || choice == Choice::Likeliest);
+            self.seen[reader] = if is_only || choice == Choice::Likeliest {
+                likeliest
+            } else {
+                None
+            };
         }
     }
 
     /// A primary installs a write after it began, and before it is done or anybody has read it.
-    fn place_by_time(&mut self) {
+    fn bound_by_time(&mut self) {
         let after_initial = |time: u32| u64::from(time) + 1;
         let operations = self.operations.iter().enumerate();
-        let timed = operations.filter(|(_, one)| self.is_timed[one.key.0 as usize]);
-        for (place, one) in timed.clone() {
-            self.spans[place].earliest = after_initial(one.begins);
-            self.spans[place].latest = one.ends.map_or(u64::MAX, after_initial);
+        let timed = operations.filter(|(_, op)| self.is_timed[op.key.0 as usize]);
+        for (index, op) in timed.clone() {
+            self.spans[index].earliest = after_initial(op.begins);
+            self.spans[index].latest = op.ends.map_or(u64::MAX, after_initial);
         }
-        for (reader, one) in timed {
-            if let (Some(seen), Some(ends)) = (self.seen[reader], one.ends)
+        for (reader, op) in timed {
+            if let (Some(seen), Some(ends)) = (self.seen[reader], op.ends)
                 && after_initial(ends) < self.spans[seen].latest
             {
                 self.spans[seen].latest = after_initial(ends);
@@ -123,22 +127,25 @@ impl<'a> Versions<'a> {
         }
     }
 
-    fn place_by_order(&mut self, history: &History) {
-        let places = 0..self.operations.len();
-        let key = |place: &usize| self.operations[*place].key;
-        let is_given = |place: &usize| history.version_order[key(place).0 as usize].is_some();
-        let mut places: Vec<usize> = places.filter(is_given).collect();
-        places.sort_by_key(key);
-        for places in places.chunk_by(|one, next| key(one) == key(next)) {
-            let key = key(&places[0]);
+    fn bound_by_order(&mut self, history: &History) {
+        let indices = 0..self.operations.len();
+        let key = |index: &usize| self.operations[*index].key;
+        let is_given = |index: &usize| history.version_order[key(index).0 as usize].is_some();
+        let mut indices: Vec<usize> = indices.filter(is_given).collect();
+        indices.sort_by_key(key);
+        for indices in indices.chunk_by(|a, b| key(a) == key(b)) {
+            let key = key(&indices[0]);
             let initial = history.initial[key.0 as usize];
             let given = history.version_order[key.0 as usize].as_deref();
-            let of_key: Vec<Operation> = places.iter().map(|it| self.operations[*it]).collect();
-            let order = Order::of(initial, given.unwrap_or_default(), &of_key);
-            for (place, one) in places.iter().zip(&of_key) {
-                if let Some((earliest, latest)) = order.place_of_write(one) {
-                    self.spans[*place].earliest = (earliest as u64).max(1);
-                    self.spans[*place].latest = (latest as u64).max(1);
+            let of_key: Vec<Operation> = indices
+                .iter()
+                .map(|index| self.operations[*index])
+                .collect();
+            let order = Order::new(initial, given.unwrap_or_default(), &of_key);
+            for (index, op) in indices.iter().zip(&of_key) {
+                if let Some((earliest, latest)) = order.position_of_write(op) {
+                    self.spans[*index].earliest = (earliest as u64).max(1);
+                    self.spans[*index].latest = (latest as u64).max(1);
                 }
             }
         }

@@ -174,9 +174,9 @@ fn is_asked(history: &History, guarantee: Guarantee) -> bool {
             let is_before = one.ends.is_some_and(|ends| ends <= then.begins);
             (one.session, one.key) == (then.session, then.key)
                 && is_before
-                && did(one, guarantee.is_of_own())
+                && did(one, guarantee.starts_from_write())
         };
-        did(then, guarantee.asks_writes())
+        did(then, guarantee.ends_with_write())
             && (history.operations[..place].iter().any(is_earlier)
                 || is_within && guarantee == Guarantee::WritesFollowReads)
     })
@@ -192,7 +192,7 @@ fn untested_is_what_no_session_did() {
                 ..Sort::of(case, (1, 6))
             };
             let history = random_history(random, sort);
-            let is_told = history.operations.iter().any(Operation::is_answer);
+            let is_told = history.operations.iter().any(Operation::is_observation);
             let is_asked = is_asked(&history, guarantee);
             let is_tested = judged(&history, guarantee) != UNTESTED;
             assert!(is_asked || !is_tested, "{guarantee:?} {history:#?}");

@@ -9,7 +9,7 @@ use crate::{Budget, Report};
 /// Whether some order of the steps explains them, by definition.
 fn has_order(left: &mut Vec<&[Operation]>, held: &mut [ValueId], is_timed: bool) -> bool {
     let precedes = |one: &Operation, other: &Operation| {
-        let is_own = one.session == other.session && one.order() < other.order();
+        let is_own = one.session == other.session && one.sort_key() < other.sort_key();
         one.ends
             .is_some_and(|ends| is_own || is_timed && ends < other.begins)
     };
@@ -37,7 +37,7 @@ fn has_order(left: &mut Vec<&[Operation]>, held: &mut [ValueId], is_timed: bool)
 fn is_kept(history: &History, is_timed: bool) -> bool {
     let mut steps = history
         .operations
-        .chunk_by(Operation::is_one_step_with)
+        .chunk_by(Operation::is_same_transaction)
         .collect();
     has_order(&mut steps, &mut history.initial.clone(), is_timed)
 }
@@ -108,7 +108,7 @@ fn of_snapshots(values: u32) -> Report {
                 ..one
             }));
     }
-    history.operations.sort_by_key(Operation::order);
+    history.operations.sort_by_key(Operation::sort_key);
     crate::judge(&history, Budget::default())
 }
 

@@ -1,4 +1,4 @@
-//! Shorter proofs for promises that ignore real time.
+//! Shortens proofs of violations of the promises that ignore real time. A proof is a set of lines that no order explains.
 //!
 //! A `cas` saw what a second operation had left, that one saw what a third one had left, and so on. A proof with all
 //! of them would go back to the start. But often it only matters what a `cas` wrote. So a proof may leave out the
@@ -12,8 +12,8 @@ pub(crate) const LINES_MAX: usize = 1_000;
 
 /// A proof that may leave out who wrote what some operations found.
 #[derive(Clone)]
-pub(crate) struct Shorter {
-    /// Its lines, in order.
+pub(crate) struct ShortProof {
+    /// The proof's lines, sorted.
     pub(crate) lines: Vec<u32>,
     /// What each of its keys must hold at first, so that the lines prove it alone.
     pub(crate) initial: Vec<(KeyId, ValueId)>,
@@ -30,51 +30,51 @@ pub(crate) fn shorter(
     initial: &[ValueId],
     lines: &[u32],
     proves: &mut Proves<'_>,
-) -> Option<Shorter> {
-    let all = of_lines(operations, lines);
+) -> Option<ShortProof> {
+    let all = on_lines(operations, lines);
     if all.len() > LINES_MAX {
         return None;
     }
     // First, any number of operations may leave out who wrote what they found. That is enough for a proof, but a key
     // can hold only one value at first. So these lines alone may need some of the writers.
-    let mut fewest = |all: &[Operation], is_alone: bool| {
+    let mut shrink = |all: &[Operation], is_standalone: bool| {
         let writers = writers(operations, all);
-        fewest(all, &mut |some| {
-            Proof::of(initial, &writers, some).shorter(initial, is_alone, proves)
+        shrink_proof(all, &mut |subset| {
+            Candidate::new(initial, &writers, subset).verify(initial, is_standalone, proves)
         })
     };
-    let (some, _) = fewest(&all, false)?;
-    let alone = with_writers(operations, initial, some);
-    let found = fewest(&alone, true).or_else(|| fewest(&all, true));
+    let (subset, _) = shrink(&all, false)?;
+    let standalone = with_writers(operations, initial, subset);
+    let found = shrink(&standalone, true).or_else(|| shrink(&all, true));
     found.map(|(_, found)| found)
 }
 
 /// The operations on these lines.
-fn of_lines(operations: &[Operation], lines: &[u32]) -> Vec<Operation> {
-    let is_in = |operation: &&Operation| lines.binary_search(&operation.line).is_ok();
-    operations.iter().filter(is_in).copied().collect()
+fn on_lines(operations: &[Operation], lines: &[u32]) -> Vec<Operation> {
+    let is_included = |operation: &&Operation| lines.binary_search(&operation.line).is_ok();
+    operations.iter().filter(is_included).copied().collect()
 }
 
 /// Leaves out as many operations as possible, many at a time and then one after the other.
-pub(crate) fn fewest(
+pub(crate) fn shrink_proof(
     all: &[Operation],
-    proof: &mut dyn FnMut(&[Operation]) -> Option<Shorter>,
-) -> Option<(Vec<Operation>, Shorter)> {
+    proof: &mut dyn FnMut(&[Operation]) -> Option<ShortProof>,
+) -> Option<(Vec<Operation>, ShortProof)> {
     let mut best = proof(all)?;
-    let mut kept = of_lines(all, &best.lines);
+    let mut kept = on_lines(all, &best.lines);
     let mut chunk = kept.len().div_ceil(2);
     while chunk > 0 {
         let count = kept.len();
-        let mut at = 0;
-        while at < kept.len() {
+        let mut start = 0;
+        while start < kept.len() {
             let mut without = kept.clone();
-            without.drain(at..(at + chunk).min(kept.len()));
+            without.drain(start..(start + chunk).min(kept.len()));
             match proof(&without) {
                 Some(found) => {
-                    without.retain(|one| found.lines.binary_search(&one.line).is_ok());
+                    without.retain(|op| found.lines.binary_search(&op.line).is_ok());
                     (kept, best) = (without, found);
                 }
-                None => at += chunk,
+                None => start += chunk,
             }
         }
         // Without one line, another one may no longer be needed either.
@@ -86,38 +86,39 @@ pub(crate) fn fewest(
 }
 
 /// How many times writers are added to a proof.
-const ADDED_MAX: usize = 20;
+const ADD_ROUNDS_MAX: usize = 20;
 
-/// These operations, and the writers that they need because a key can hold only one value at first.
+/// Returns `subset` and the writers that it needs because a key can hold only one value at first.
 fn with_writers(
     operations: &[Operation],
     initial: &[ValueId],
-    mut some: Vec<Operation>,
+    mut subset: Vec<Operation>,
 ) -> Vec<Operation> {
-    for _ in 0..ADDED_MAX {
-        let writers = writers(operations, &some);
-        let Some((key, value)) = Proof::of(initial, &writers, &some).second() else {
+    for _ in 0..ADD_ROUNDS_MAX {
+        let writers = writers(operations, &subset);
+        let Some((key, value)) = Candidate::new(initial, &writers, &subset).conflicting_initial()
+        else {
             break;
         };
-        let mut lines = crate::proof::evidence::lines(&some);
-        let of_value = writers
-            .iter()
-            .filter(|(of, other, _)| (*of, *other) == (key, value));
+        let mut lines = crate::proof::evidence::lines(&subset);
+        let of_value = writers.iter().filter(|&&(k, v, _)| (k, v) == (key, value));
         lines.extend(of_value.map(|(.., line)| *line));
         lines.sort_unstable();
         lines.dedup();
-        some = of_lines(operations, &lines);
+        subset = on_lines(operations, &lines);
     }
-    some
+    subset
 }
 
 /// The operations that wrote a value which these saw: key, value and line, in order.
-fn writers(operations: &[Operation], some: &[Operation]) -> Vec<(KeyId, ValueId, u32)> {
-    let seen = some.iter().filter_map(|one| Some((one.key, found(one)?)));
+fn writers(operations: &[Operation], subset: &[Operation]) -> Vec<(KeyId, ValueId, u32)> {
+    let seen = subset
+        .iter()
+        .filter_map(|op| Some((op.key, op.expected()?)));
     let mut seen: Vec<_> = seen.collect();
     seen.sort_unstable();
     let written = operations.iter();
-    let written = written.filter_map(|one| Some((one.key, one.wrote()?, one.line)));
+    let written = written.filter_map(|op| Some((op.key, op.wrote()?, op.line)));
     let mut writers: Vec<_> = written
         .filter(|(key, value, _)| seen.binary_search(&(*key, *value)).is_ok())
         .collect();
@@ -125,69 +126,61 @@ fn writers(operations: &[Operation], some: &[Operation]) -> Vec<(KeyId, ValueId,
     writers
 }
 
-/// The value that an operation found, or would have to find.
-pub(crate) fn found(operation: &Operation) -> Option<ValueId> {
-    match operation.action {
-        Action::Read(value) | Action::Swap(value, _) => Some(value),
-        Action::Write(_) | Action::NoSwap(_) => None,
-    }
-}
-
-/// The proof that some operations may give.
+/// A set of operations that may be a proof.
 #[derive(Default)]
-struct Proof {
+struct Candidate {
     /// The operations. What one of them found counts only if all that may have written it are here.
-    left: Vec<Operation>,
+    kept: Vec<Operation>,
     /// What keys must hold at first.
     initial: Vec<(KeyId, ValueId)>,
     /// The operations that found a value which no line of the proof wrote.
     found: Vec<Operation>,
 }
 
-impl Proof {
-    fn of(initial: &[ValueId], writers: &[(KeyId, ValueId, u32)], some: &[Operation]) -> Self {
-        let lines = crate::proof::evidence::lines(some);
-        let mut proof = Proof::default();
-        for one in some {
-            let mut one = *one;
-            if let Some(value) = found(&one) {
-                let first = initial[one.key.0 as usize] == value;
-                let from = writers.partition_point(|(key, of, _)| (*key, *of) < (one.key, value));
+impl Candidate {
+    fn new(initial: &[ValueId], writers: &[(KeyId, ValueId, u32)], subset: &[Operation]) -> Self {
+        let lines = crate::proof::evidence::lines(subset);
+        let mut proof = Candidate::default();
+        for op in subset {
+            let mut op = *op;
+            if let Some(value) = op.expected() {
+                let first = initial[op.key.0 as usize] == value;
+                let from = writers.partition_point(|(k, v, _)| (*k, *v) < (op.key, value));
                 let of_value = writers[from..].iter();
-                let of_value = of_value.take_while(|(key, of, _)| (*key, *of) == (one.key, value));
-                let mut others = of_value.filter(|(.., line)| *line != one.line).peekable();
+                let of_value = of_value.take_while(|(k, v, _)| (*k, *v) == (op.key, value));
+                let mut others = of_value.filter(|(.., line)| *line != op.line).peekable();
                 let is_known = first || others.peek().is_some();
                 if is_known && others.all(|(.., line)| lines.binary_search(line).is_ok()) {
                     if first {
-                        proof.initial.push((one.key, value));
+                        proof.initial.push((op.key, value));
                     }
-                } else if let Action::Swap(_, to) = one.action {
-                    proof.initial.push((one.key, value));
-                    proof.found.push(one);
-                    one.action = Action::Write(to);
+                } else if let Action::Swap(_, to) = op.action {
+                    proof.initial.push((op.key, value));
+                    proof.found.push(op);
+                    op.action = Action::Write(to);
                 } else {
                     continue;
                 }
-            } else if matches!(one.action, Action::NoSwap(_)) {
+            } else if matches!(op.action, Action::NoSwap(_)) {
                 continue;
             }
-            proof.left.push(one);
+            proof.kept.push(op);
         }
         proof
     }
 
-    /// A value that a key would have to hold at first, although it has to hold another one. It is one that an
-    /// operation found.
-    fn second(&self) -> Option<(KeyId, ValueId)> {
+    /// A value that a key would have to hold at first, although it has to hold another one. Only a value that an operation
+    /// found is returned.
+    fn conflicting_initial(&self) -> Option<(KeyId, ValueId)> {
         let mut held: Vec<(KeyId, ValueId)> = Vec::new();
         let of_found = |(key, value): &(KeyId, ValueId)| {
             let mut others = self.found.iter();
-            others.any(|one| one.key == *key && found(one) == Some(*value))
+            others.any(|op| op.key == *key && op.expected() == Some(*value))
         };
         // What an operation saw of the true first value comes before what others found.
         let (later, first): (Vec<_>, Vec<_>) = self.initial.iter().copied().partition(of_found);
         for (key, value) in first.into_iter().chain(later) {
-            match held.iter().find(|(of, _)| *of == key) {
+            match held.iter().find(|(held_key, _)| *held_key == key) {
                 Some((_, other)) if *other != value => return Some((key, value)),
                 Some(_) => {}
                 None => held.push((key, value)),
@@ -196,34 +189,34 @@ impl Proof {
         None
     }
 
-    /// The proof, if it is one. `is_alone` says that its lines must prove it without any others.
-    fn shorter(
+    /// The proof, if it is one. `is_standalone` says that its lines must prove it without any others.
+    fn verify(
         mut self,
         initial: &[ValueId],
-        is_alone: bool,
+        is_standalone: bool,
         proves: &mut Proves<'_>,
-    ) -> Option<Shorter> {
-        if is_alone && self.second().is_some() {
+    ) -> Option<ShortProof> {
+        if is_standalone && self.conflicting_initial().is_some() {
             return None;
         }
         self.initial.sort_unstable();
         self.initial.dedup();
-        let first = if is_alone {
+        let first = if is_standalone {
             self.initial.as_slice()
         } else {
             &[]
         };
-        if !proves(&self.left, first) {
+        if !proves(&self.kept, first) {
             return None;
         }
-        for one in &self.left {
-            let is_known = |(key, _): &(KeyId, ValueId)| *key == one.key;
+        for op in &self.kept {
+            let is_known = |(key, _): &(KeyId, ValueId)| *key == op.key;
             if !self.initial.iter().any(is_known) {
-                self.initial.push((one.key, initial[one.key.0 as usize]));
+                self.initial.push((op.key, initial[op.key.0 as usize]));
             }
         }
-        Some(Shorter {
-            lines: crate::proof::evidence::lines(&self.left),
+        Some(ShortProof {
+            lines: crate::proof::evidence::lines(&self.kept),
             initial: self.initial,
             found: self.found,
         })

@@ -14,8 +14,8 @@ type Promise = (
 #[test]
 fn what_a_shorter_proof_says_is_true_of_the_whole_and_of_its_lines() {
     let promises: [Promise; 2] = [
-        (is_causal, causal::is_no),
-        (is_sequential, sequential::is_no),
+        (is_causal, causal::is_violated),
+        (is_sequential, sequential::is_violated),
     ];
     let mut counts = [0; 2];
     try_all(20_000, |case, random| {
@@ -24,18 +24,18 @@ fn what_a_shorter_proof_says_is_true_of_the_whole_and_of_its_lines() {
             ..Sort::of(case, (2, 6))
         };
         let history = random_history(random, sort);
-        let (is_kept, is_no) = promises[case as usize % 2];
+        let (is_kept, is_violated) = promises[case as usize % 2];
         let lines: Vec<u32> = crate::proof::evidence::lines(&history.operations);
         let mut steps = Steps::new(10_000_000);
-        let mut is_no = |some: &[Operation], first: &[(KeyId, ValueId)]| {
+        let mut is_violated = |some: &[Operation], first: &[(KeyId, ValueId)]| {
             let mut initial = history.initial.clone();
             for (key, value) in first {
                 initial[key.0 as usize] = *value;
             }
-            is_no(some, &initial, &mut steps)
+            is_violated(some, &initial, &mut steps)
         };
         let (operations, initial) = (&history.operations, &history.initial);
-        let Some(shorter) = minimize::shorter(operations, initial, &lines, &mut is_no) else {
+        let Some(shorter) = minimize::shorter(operations, initial, &lines, &mut is_violated) else {
             return;
         };
         assert!(!is_kept(&history), "{:#?}", history.operations);

@@ -1,39 +1,42 @@
-//! The [census](crate::read::census) of a table.
+//! Checks a table against the size limits before it is parsed (see [`census`](crate::read::census)), without copying its cells.
 
 use text::confusables::is_blank;
 
 use super::{ABOVE_MAX, COLUMNS_MAX, cleaned, columns};
 use crate::read::census::Census;
+use crate::read::error::{ParseError, check_limit};
+use crate::read::is_comment;
 use crate::read::scan::newlines;
-use crate::read::{ParseError, is_comment, limit};
 
 /// Refuses a table that exceeds a limit, or whose first rows are wrong.
-pub(super) fn count(text: &str, separator: char) -> Result<(), ParseError> {
-    let mut rows = Rows {
+pub(super) fn check_limits(text: &str, separator: char) -> Result<(), ParseError> {
+    let mut rows = RawRows {
         text,
         separator: separator as u8,
-        at: 0,
+        offset: 0,
         line: 1,
         cells: Vec::new(),
     };
-    let mut first = rows.clone();
-    let mut left = 5 * ABOVE_MAX;
-    while left > 0 && first.next()?.is_some() {
-        let is_text = separator == '|' && first.cells.len() < 2;
-        left -= usize::from(!is_text && first.cells.iter().any(|cell| !bare(cell).is_empty()));
+    // Parses only the first rows in full, to find the header.
+    let mut head = rows.clone();
+    let mut rows_left = 5 * ABOVE_MAX;
+    while rows_left > 0 && head.next()?.is_some() {
+        let is_text = separator == '|' && head.cells.len() < 2;
+        rows_left -=
+            usize::from(!is_text && head.cells.iter().any(|cell| !undecorated(cell).is_empty()));
     }
-    let (top, _) = cleaned(&text[..first.at], separator)?;
+    let (top, _) = cleaned(&text[..head.offset], separator)?;
     let Some((header, names)) = top.first() else {
         return Ok(());
     };
     let columns = columns(*header, names)?;
-    let place = |name| columns.iter().position(|one| *one == Some(name));
-    let [op, session, key] = ["op", "session", "key"].map(place);
+    let position = |name| columns.iter().position(|column| *column == Some(name));
+    let [op, session, key] = ["op", "session", "key"].map(position);
     let mut census = Census::default();
-    // Sessions may have names such as #1, but then all of them have.
-    let (mut are_names, mut of_names) = (true, Ok(Census::default()));
+    // Rows that look like comments count only if all rows do: then their sessions have names such as #1.
+    let (mut are_all_comments, mut comment_census) = (true, Ok(Census::default()));
     while let Some(line) = rows.next()? {
-        let cell = |place: Option<usize>| Some(bare(rows.cells.get(place?)?));
+        let cell = |index: Option<usize>| Some(undecorated(rows.cells.get(index?)?));
         let is_operation = cell(op).is_some_and(|op| op.starts_with(char::is_alphabetic));
         if line <= *header || !is_operation {
             continue;
@@ -44,55 +47,56 @@ pub(super) fn count(text: &str, separator: char) -> Result<(), ParseError> {
             cell(key).map_or(Ok(()), |name| census.key(line, &[name]))
         };
         if !is_comment(rows.cells[0].trim_start()) {
-            are_names = false;
+            are_all_comments = false;
             add(&mut census)?;
-        } else if are_names {
-            of_names = of_names.and_then(|mut census| add(&mut census).map(|()| census));
+        } else if are_all_comments {
+            comment_census =
+                comment_census.and_then(|mut census| add(&mut census).map(|()| census));
         }
     }
-    if are_names {
-        of_names.map(drop)
+    if are_all_comments {
+        comment_census.map(drop)
     } else {
         Ok(())
     }
 }
 
 /// A cell without blanks, quotes and the marks of Markdown around it.
-fn bare(cell: &str) -> &str {
+fn undecorated(cell: &str) -> &str {
     let is_plain = |byte: Option<&u8>| byte.is_some_and(u8::is_ascii_alphanumeric);
     if is_plain(cell.as_bytes().first()) && is_plain(cell.as_bytes().last()) {
         cell
     } else {
-        cell.trim_matches(|it| matches!(it, '"' | '*' | '`') || is_blank(it))
+        cell.trim_matches(|c| matches!(c, '"' | '*' | '`') || is_blank(c))
     }
 }
 
 /// The rows of a table, one at a time, with their cells as the file has them.
 #[derive(Clone)]
-struct Rows<'a> {
+struct RawRows<'a> {
     text: &'a str,
     separator: u8,
-    at: usize,
+    offset: usize,
     line: usize,
     cells: Vec<&'a str>,
 }
 
-impl Rows<'_> {
+impl RawRows<'_> {
     /// Reads the next row into `cells`, and returns its line.
     fn next(&mut self) -> Result<Option<usize>, ParseError> {
         let (bytes, line) = (self.text.as_bytes(), self.line);
-        if self.at == bytes.len() {
+        if self.offset == bytes.len() {
             return Ok(None);
         }
         self.cells.clear();
-        let (mut begin, mut is_quoted) = (self.at, false);
+        let (mut begin, mut is_quoted) = (self.offset, false);
         loop {
-            let rest = &bytes[self.at..];
-            let is_mark = |byte: &u8| *byte == self.separator || matches!(byte, b'"' | b'\n');
-            let at = self.at + rest.iter().position(is_mark).unwrap_or(rest.len());
-            self.at = bytes.len().min(at + 1);
-            let cell = &self.text[begin..at];
-            match bytes.get(at) {
+            let rest = &bytes[self.offset..];
+            let is_delimiter = |byte: &u8| *byte == self.separator || matches!(byte, b'"' | b'\n');
+            let end = self.offset + rest.iter().position(is_delimiter).unwrap_or(rest.len());
+            self.offset = bytes.len().min(end + 1);
+            let cell = &self.text[begin..end];
+            match bytes.get(end) {
                 Some(b'"') if is_quoted || cell.trim_start().is_empty() => {
                     is_quoted = true;
                     self.close_quote();
@@ -101,18 +105,18 @@ impl Rows<'_> {
                 Some(b'"') => continue,
                 Some(b'|') if cell.ends_with('\\') => continue,
                 // The frame of Markdown is no cell.
-                Some(b'|') if self.cells.is_empty() && is_frame(&self.text[..at]) => {}
+                Some(b'|') if self.cells.is_empty() && is_frame(&self.text[..end]) => {}
                 _ => self.cells.push(cell),
             }
-            (begin, is_quoted) = (self.at, false);
-            limit(
+            (begin, is_quoted) = (self.offset, false);
+            check_limit(
                 Some(line),
                 "the line",
                 self.cells.len(),
                 COLUMNS_MAX,
                 "cells",
             )?;
-            if bytes.get(at) != Some(&self.separator) {
+            if bytes.get(end) != Some(&self.separator) {
                 self.line += 1;
                 return Ok(Some(line));
             }
@@ -120,7 +124,7 @@ impl Rows<'_> {
     }
 
     fn close_quote(&mut self) {
-        let rest = &self.text[self.at..];
+        let rest = &self.text[self.offset..];
         let end = rest.bytes().position(|byte| matches!(byte, b'"' | b'\n'));
         let length = match end {
             Some(end) if rest.as_bytes()[end] == b'"' => end + 1,
@@ -130,11 +134,11 @@ impl Rows<'_> {
                 length
             }
         };
-        self.at += length;
+        self.offset += length;
     }
 }
 
-/// Whether a bar after this text is the first sign of its line.
+/// Whether a bar after this text is the first character of its line.
 fn is_frame(before: &str) -> bool {
     let before = before.trim_end_matches([' ', '\t']);
     before.is_empty() || before.ends_with('\n')

@@ -1,11 +1,11 @@
-//! How a table writes its times: `1.5`, `1,5`, `1,000.5` or `1.000,5`.
+//! Detects the decimal mark of a table's times: `1.5`, `1,5`, `1,000.5` or `1.000,5`.
 //!
 //! Programs write numbers as their country does. `1.001` may be a little more than one, or a thousand and one. Other
 //! times of the table, and its column separator, usually show which. If they don't, and the order of the times
 //! depends on it, the table can't be judged.
 
 use crate::json::{self, Decimal, Json, Scalar};
-use crate::read::numbered;
+use crate::read::numbering::ranks;
 
 /// The possible decimal marks. The other one separates thousands.
 const MARKS: [char; 2] = ['.', ','];
@@ -18,18 +18,18 @@ pub fn decimal_mark<'a>(
     separator: char,
     times: impl Iterator<Item = (usize, &'a str)> + Clone,
 ) -> Result<char, (usize, &'a str)> {
-    // For each mark, the first time that is a number only with this mark, and the first that would be another number
-    // with the other mark.
-    let (mut sure, mut open) = ([None; 2], [None; 2]);
+    // Both are indexed like `MARKS`. `sure` has the first time that is a number only with that mark. `ambiguous` has the first
+    // that contains the mark and would be another number with the other one.
+    let (mut sure, mut ambiguous) = ([None; 2], [None; 2]);
     let mut whole_digits = 0;
     for (line, time) in times.clone() {
-        let (by_point, by_comma) = (plain(time, '.'), plain(time, ','));
-        let place = usize::from(time.contains(','));
+        let (by_point, by_comma) = (to_json_number(time, '.'), to_json_number(time, ','));
+        let index = usize::from(time.contains(','));
         match (&by_point, &by_comma) {
             (Some(_), None) => sure[0] = sure[0].or(Some((line, time))),
             (None, Some(_)) => sure[1] = sure[1].or(Some((line, time))),
-            (Some(one), Some(other)) if one != other => {
-                open[place] = open[place].or(Some((line, time)));
+            (Some(a), Some(b)) if a != b => {
+                ambiguous[index] = ambiguous[index].or(Some((line, time)));
             }
             (Some(whole), _) => whole_digits = whole_digits.max(whole.len()),
             _ => {}
@@ -38,12 +38,12 @@ pub fn decimal_mark<'a>(
     // If all times have the mark, both readings give the same order. If a whole number has four digits, thousands
     // have no mark here.
     let matters = (1..=3).contains(&whole_digits);
-    match (sure, separator, open) {
-        ([Some(one), Some(other)], ..) => Err(one.max(other)),
+    match (sure, separator, ambiguous) {
+        ([Some(a), Some(b)], ..) => Err(a.max(b)),
         ([Some(_), None], ..) => Ok('.'),
         ([None, Some(_)], ..) => Ok(','),
         (_, ',', [_, None]) => Ok('.'),
-        (_, ',' | ';', [_, Some(time)]) => by_order(separator, times).ok_or(time),
+        (_, ',' | ';', [_, Some(time)]) => mark_by_order(separator, times).ok_or(time),
         (_, _, [Some(_), Some(time)]) => Err(time),
         (_, _, [Some(time), None] | [None, Some(time)]) if matters => Err(time),
         (_, _, [None, Some(_)]) => Ok(','),
@@ -58,10 +58,10 @@ pub fn guessed<'a>(
     times: impl Iterator<Item = (usize, &'a str)> + Clone,
 ) -> Option<String> {
     // Between commas, a point is a decimal point.
-    let is_open = |time: &str| time.contains(',') || (separator != ',' && time.contains('.'));
-    let (line, time) = times.clone().find(|(_, time)| is_open(time))?;
-    let number = plain(time, mark)?;
-    let matters = || order(MARKS[0], times.clone()) != order(MARKS[1], times.clone());
+    let is_ambiguous = |time: &str| time.contains(',') || (separator != ',' && time.contains('.'));
+    let (line, time) = times.clone().find(|(_, time)| is_ambiguous(time))?;
+    let number = to_json_number(time, mark)?;
+    let matters = || ranked_times(MARKS[0], times.clone()) != ranked_times(MARKS[1], times.clone());
     (sure_mark(times.clone()).is_none() && matters()).then(|| {
         let (name, what) = if time.contains(mark) {
             (
@@ -81,7 +81,7 @@ pub fn guessed<'a>(
 pub fn sure_mark<'a>(values: impl Iterator<Item = (usize, &'a str)>) -> Option<char> {
     let mut sure = [false; 2];
     for (_, value) in values.filter(|(_, value)| value.contains(MARKS)) {
-        let is_number = MARKS.map(|mark| plain(value, mark).is_some());
+        let is_number = MARKS.map(|mark| to_json_number(value, mark).is_some());
         if is_number[0] != is_number[1] {
             sure[usize::from(is_number[1])] = true;
         }
@@ -95,39 +95,46 @@ pub fn sure_mark<'a>(values: impl Iterator<Item = (usize, &'a str)>) -> Option<c
 
 /// The decimal mark by the order of the times; `None` if it shows none. A log mostly has its operations in the order of
 /// time, and none returns before it begins.
-fn by_order<'a>(
+fn mark_by_order<'a>(
     separator: char,
     times: impl Iterator<Item = (usize, &'a str)> + Clone,
 ) -> Option<char> {
-    let [by_point, by_comma] = MARKS.map(|mark| order(mark, times.clone()));
-    let (point, comma) = (steps_back(&by_point), steps_back(&by_comma));
-    match () {
+    let [by_point, by_comma] = MARKS.map(|mark| ranked_times(mark, times.clone()));
+    let (point, comma) = (count_disorder(&by_point), count_disorder(&by_comma));
+    if separator == ';' {
         // A program separates columns with semicolons if its decimal mark is the comma.
-        () if separator == ';' => (by_point == by_comma || comma < point).then_some(','),
-        () if by_point == by_comma || point < comma => Some('.'),
-        () if point.0 > 0 && comma.0 == 0 => Some(','),
-        () => None,
+        (by_point == by_comma || comma < point).then_some(',')
+    } else if by_point == by_comma || point < comma {
+        Some('.')
+    } else {
+        // Only the point makes an operation return before it begins.
+        (point.0 > 0 && comma.0 == 0).then_some(',')
     }
 }
 
 /// The line and the rank of each time, with this decimal mark.
-fn order<'a>(mark: char, times: impl Iterator<Item = (usize, &'a str)>) -> (Vec<usize>, Vec<u32>) {
-    let times = times.filter_map(|(line, time)| match json::parse(&plain(time, mark)?) {
-        Ok(Json::Scalar(Scalar::Number(time))) => Some((line, time)),
-        _ => None,
-    });
+fn ranked_times<'a>(
+    mark: char,
+    times: impl Iterator<Item = (usize, &'a str)>,
+) -> (Vec<usize>, Vec<u32>) {
+    let times = times.filter_map(
+        |(line, time)| match json::parse(&to_json_number(time, mark)?) {
+            Ok(Json::Scalar(Scalar::Number(time))) => Some((line, time)),
+            _ => None,
+        },
+    );
     let (lines, times): (Vec<usize>, Vec<Decimal>) = times.unzip();
-    (lines, numbered(&times).0)
+    (lines, ranks(&times).0)
 }
 
 /// How many operations return before they begin, and how often a line has an earlier time than the line before it.
-fn steps_back((lines, times): &(Vec<usize>, Vec<u32>)) -> (usize, usize) {
+fn count_disorder((lines, times): &(Vec<usize>, Vec<u32>)) -> (usize, usize) {
     let (mut impossible, mut back) = (0, 0);
     let mut before = (0, 0);
-    let mut at = 0;
-    for line in lines.chunk_by(|one, other| one == other) {
-        let (invoke, returns) = (times[at], times[at + line.len() - 1]);
-        at += line.len();
+    let mut offset = 0;
+    for line in lines.chunk_by(|a, b| a == b) {
+        let (invoke, returns) = (times[offset], times[offset + line.len() - 1]);
+        offset += line.len();
         impossible += usize::from(returns < invoke);
         back += usize::from(invoke < before.0) + usize::from(returns < before.1);
         before = (invoke, returns);
@@ -136,16 +143,16 @@ fn steps_back((lines, times): &(Vec<usize>, Vec<u32>)) -> (usize, usize) {
 }
 
 /// What some countries write between thousands, besides the other decimal mark.
-const BETWEEN: [char; 6] = [' ', '\u{a0}', '\u{2009}', '\u{202f}', '\'', '’'];
+const GROUP_SEPARATORS: [char; 6] = [' ', '\u{a0}', '\u{2009}', '\u{202f}', '\'', '’'];
 
 /// A number as JSON writes it; `None` if the text is not a number with this decimal mark.
-pub fn plain(time: &str, decimal: char) -> Option<String> {
+pub fn to_json_number(time: &str, decimal: char) -> Option<String> {
     let thousands = if decimal == MARKS[0] {
         MARKS[1]
     } else {
         MARKS[0]
     };
-    let time = &*time.replace(BETWEEN, thousands.encode_utf8(&mut [0; 4]));
+    let time = &*time.replace(GROUP_SEPARATORS, thousands.encode_utf8(&mut [0; 4]));
     let digits = time.trim_start_matches('-');
     let end = digits.find(['e', 'E']).unwrap_or(digits.len());
     let (digits, power) = digits.split_at(end);
@@ -155,13 +162,13 @@ pub fn plain(time: &str, decimal: char) -> Option<String> {
     let first = groups.next().unwrap_or("");
     let is_grouped = whole.len() > first.len();
     let is_first = !is_grouped || (first.len() <= 3 && !first.starts_with('0'));
-    let is_right = is_first
+    let is_valid = is_first
         && [first, decimals].into_iter().all(is_number)
         && groups.all(|group| group.len() == 3 && is_number(group));
     let sign = if time.starts_with('-') { "-" } else { "" };
     let point = if digits.contains(decimal) { "." } else { "" };
     let decimals = if point.is_empty() { "" } else { decimals };
-    is_right.then(|| [sign, &whole.replace(thousands, ""), point, decimals, power].concat())
+    is_valid.then(|| [sign, &whole.replace(thousands, ""), point, decimals, power].concat())
 }
 
 #[cfg(test)]
@@ -173,7 +180,7 @@ mod tests {
         let lines = times.split(' ').enumerate();
         let mark = decimal_mark(separator, lines.map(|(place, time)| (place / 2, time)));
         let mark = mark.map_err(|(_, time)| time)?;
-        let read = times.split(' ').map(|time| plain(time, mark));
+        let read = times.split(' ').map(|time| to_json_number(time, mark));
         Ok(read
             .map(|time| time.unwrap_or("?".to_owned()))
             .collect::<Vec<_>>()

@@ -1,18 +1,22 @@
-//! A history as a table, as a spreadsheet saves it. The first line names the columns.
+//! Reads a history from a table (CSV, TSV or Markdown), as a spreadsheet saves it. A header row names the columns.
+//!
+//! This module has its own tokenizer because the `csv` crate forgets which cells were quoted, and here a quoted number is a text.
 
 use std::borrow::Cow;
 
 use text::confusables::is_blank;
 
-use super::{FAILURES, ParseError, Unused, error_at, is_comment, start};
+use super::error::{NO_COLUMN, NOTHING, ParseError, error_at};
+use super::failures::FAILURE_FIELDS;
+use super::{Unused, is_comment, prefix};
 use crate::json::{self, Fields, Json, Scalar, quoted};
 use crate::warnings::rounded::{all_cut_off, has_power, has_zeros};
 
 mod count;
-mod doubts;
 mod marks;
+mod warnings;
 
-/// The columns by their names here, with other names that people use for them.
+/// The canonical name of each column, with the aliases that people use for it.
 const COLUMNS: [(&str, &[&str]); 9] = [
     (
         "session",
@@ -50,7 +54,7 @@ const TIMES: [&str; 2] = ["invoke", "return"];
 const VALUES: [&str; 3] = ["value", "from", "to"];
 
 /// Which columns a table must have.
-const NEEDED: [&str; 4] = ["session", "op", "invoke", "return"];
+const REQUIRED: [&str; 4] = ["session", "op", "invoke", "return"];
 
 /// How many lines may be above the names of the columns, such as a title or a remark by the program that exported the
 /// table.
@@ -73,22 +77,22 @@ pub fn is_csv(text: &str) -> bool {
     let first = lines.find(|line| !line.is_empty() && !is_comment(line));
     let first = first.unwrap_or("");
     !first.starts_with(['{', '['])
-        && (start(first, HEAD_MAX).contains(SEPARATORS) || header(text).is_some())
+        && (prefix(first, HEAD_MAX).contains(SEPARATORS) || header(text).is_some())
 }
 
 /// The line that has the names of all needed columns.
 fn header(text: &str) -> Option<&str> {
-    let mut lines = start(text, HEAD_MAX).lines().take(ABOVE_MAX);
+    let mut lines = prefix(text, HEAD_MAX).lines().take(ABOVE_MAX);
     lines.find(|line| {
         let cells = line.split(SEPARATORS);
-        has_needed(cells.map(|cell| cell.trim().trim_matches(['"', '`', '*'])))
+        has_required(cells.map(|cell| cell.trim().trim_matches(['"', '`', '*'])))
     })
 }
 
-fn has_needed<'a>(names: impl Iterator<Item = &'a str>) -> bool {
+fn has_required<'a>(names: impl Iterator<Item = &'a str>) -> bool {
     let columns: Vec<_> = names.map(column).collect();
-    let mut needed = NEEDED.into_iter();
-    needed.all(|needed| columns.contains(&Some(needed)))
+    let mut required = REQUIRED.into_iter();
+    required.all(|required| columns.contains(&Some(required)))
 }
 
 /// What a table says, besides its operations.
@@ -102,13 +106,62 @@ pub struct Table {
     pub unused: Unused,
 }
 
-/// Reads a table. `take` gets each operation, with its line and the fields that a line of JSON would have. All of them at
+/// Reads a table. `on_operation` gets each operation, with its line and the fields that a line of JSON would have. All of them at
 /// once would need much memory.
 pub fn table(
     text: &str,
-    mut take: impl FnMut(usize, Fields) -> Result<(), ParseError>,
+    mut on_operation: impl FnMut(usize, Fields) -> Result<(), ParseError>,
 ) -> Result<Table, ParseError> {
-    let first = start(text.trim_start(), HEAD_MAX)
+    let separator = detect_separator(text);
+    count::check_limits(text, separator)?;
+    let (mut rows, are_quoted) = cleaned(text, separator)?;
+    if rows.is_empty() {
+        return Ok(Table::default());
+    }
+    let (line, names) = rows.remove(0);
+    let columns = columns(line, &names)?;
+    check_units(line, &names)?;
+    let mut doubts = Vec::from_iter(warnings::doubled(&names, &columns));
+    if !are_quoted {
+        doubts.extend(drop_comments(&mut rows, &columns));
+    }
+    check_key_column(line, &names, &columns, &rows)?;
+    doubts.extend(check_row_lengths(&rows, &columns)?);
+    doubts.extend(warnings::long_quote(&rows, separator));
+    doubts.extend(warnings::empty_write(&rows, &columns));
+    doubts.extend(warnings::missing_value(&rows, &columns));
+    let (times, values) = (
+        cells_of(&rows, &columns, &TIMES),
+        cells_of(&rows, &columns, &VALUES),
+    );
+    let time_mark = time_mark(separator, times.clone())?;
+    doubts.extend(marks::guessed(separator, time_mark, times.clone()));
+    if separator == ',' && !are_quoted {
+        doubts.extend(warnings::parted_number(&rows, &names, &columns));
+    }
+    let value_mark = marks::sure_mark(values.clone()).unwrap_or(time_mark);
+    doubts.extend(warnings::same_number(&rows, &columns, value_mark));
+    let rounded = rounding_warning(times, values);
+
+    for (line, cells) in rows {
+        on_operation(line, row_fields(cells, &columns, time_mark, value_mark))?;
+    }
+    let mut unused = Unused::default();
+    for (name, column) in names.iter().zip(&columns) {
+        if !column.is_some_and(is_known_field) && !name.text.is_empty() {
+            unused.add(&name.text);
+        }
+    }
+    Ok(Table {
+        doubts,
+        rounded,
+        unused,
+    })
+}
+
+/// The separator that the header, or else the first line, has most of.
+fn detect_separator(text: &str) -> char {
+    let first = prefix(text.trim_start(), HEAD_MAX)
         .lines()
         .next()
         .unwrap_or("");
@@ -116,134 +169,151 @@ pub fn table(
     let separator = SEPARATORS
         .into_iter()
         .max_by_key(|separator| first.matches(*separator).count());
-    let separator = separator.unwrap_or(',');
-    count::count(text, separator)?;
-    let (mut rows, are_quoted) = cleaned(text, separator)?;
-    if rows.is_empty() {
-        return Ok(Table::default());
-    }
-    let (line, names) = rows.remove(0);
-    let columns = columns(line, &names)?;
+    separator.unwrap_or(',')
+}
+
+/// Fails if the header's columns name different units.
+fn check_units(line: usize, names: &[Cell]) -> Result<(), ParseError> {
     let units = names.iter().filter(|cell| column(&cell.text).is_some());
     let mut units =
-        units.filter_map(|cell| Some((same_unit(without_unit(&cell.text)?.1), &cell.text)));
+        units.filter_map(|cell| Some((canonical_unit(split_unit(&cell.text)?.1), &cell.text)));
     if let Some((unit, first)) = units.next()
         && let Some((_, other)) = units.find(|(other, _)| *other != unit)
     {
         let allowed = format!("the same unit as in {}", quoted(first));
         return Err(error_at(line, "a column", quoted(other), &allowed));
     }
-    let mut notes = Vec::from_iter(doubts::doubled(&names, &columns));
-    if !are_quoted {
-        notes.extend(drop_comments(&mut rows, &columns));
-    }
-    if let Some(others) = maybe_keys(&names, &columns, &rows) {
+    Ok(())
+}
+
+/// Fails if the table has no key column, but has a column that may be meant as one.
+fn check_key_column(
+    line: usize,
+    names: &[Cell],
+    columns: &[Option<&str>],
+    rows: &[(usize, Vec<Cell>)],
+) -> Result<(), ParseError> {
+    if let Some(others) = maybe_keys(names, columns, rows) {
         let allowed = format!(
             "a column with the name key, for what was read or written. Is it {others}? If all lines are about one key, add a column with its name"
         );
-        return Err(error_at(line, "key", super::NOTHING.to_owned(), &allowed));
+        return Err(error_at(line, "key", NOTHING.to_owned(), &allowed));
     }
+    Ok(())
+}
+
+/// Looks at the first row with more cells than the header. Fails if an extra cell is a number, and otherwise returns a warning.
+fn check_row_lengths(
+    rows: &[(usize, Vec<Cell>)],
+    columns: &[Option<&str>],
+) -> Result<Option<String>, ParseError> {
     let is_longer = |row: &&(usize, Vec<Cell>)| {
         let mut others = row.1.iter().skip(columns.len());
         others.any(|cell| !cell.text.is_empty())
     };
-    if let Some((line, cells)) = rows.iter().find(is_longer) {
-        let value = format!("{} cells", cells.len());
-        let allowed = format!(
-            "{}, as many as the table has columns. If a number has a comma, write a point, as 0.5",
-            columns.len()
-        );
-        let is_number =
-            |cell: &Cell| matches!(json::parse(&cell.text), Ok(Json::Scalar(Scalar::Number(_))));
-        // A comma inside a number may have parted it. Only a remark after the last column does no harm.
-        if cells.iter().skip(columns.len()).any(is_number) {
-            return Err(error_at(*line, "the line", value, &allowed));
-        }
-        notes.push(format!(
-            "Line {line} has more cells than the table has columns. The extra cells don't count."
-        ));
-    }
-    notes.extend(doubts::long_quote(&rows, separator));
-    notes.extend(doubts::empty_write(&rows, &columns));
-    notes.extend(doubts::missing_value(&rows, &columns));
-    let cells = |names: &[&str]| {
-        let places = names.iter();
-        let places =
-            places.filter_map(|name| columns.iter().position(|other| *other == Some(name)));
-        let places: Vec<usize> = places.collect();
-        rows.iter().flat_map(move |(line, cells)| {
-            let cells = places
-                .clone()
-                .into_iter()
-                .filter_map(|place| cells.get(place));
-            cells.map(|cell| (*line, cell.text.trim()))
-        })
+    let Some((line, cells)) = rows.iter().find(is_longer) else {
+        return Ok(None);
     };
-    let mark = marks::decimal_mark(separator, cells(&TIMES)).map_err(|(line, time)| {
+    let value = format!("{} cells", cells.len());
+    let allowed = format!(
+        "{}, as many as the table has columns. If a number has a comma, write a point, as 0.5",
+        columns.len()
+    );
+    let is_number =
+        |cell: &Cell| matches!(json::parse(&cell.text), Ok(Json::Scalar(Scalar::Number(_))));
+    // A comma inside a number may have parted it. Only a remark after the last column does no harm.
+    if cells.iter().skip(columns.len()).any(is_number) {
+        return Err(error_at(*line, "the line", value, &allowed));
+    }
+    Ok(Some(format!(
+        "Line {line} has more cells than the table has columns. The extra cells don't count."
+    )))
+}
+
+/// The line and the text of each cell in the columns with these `names`, row by row.
+fn cells_of<'a>(
+    rows: &'a [(usize, Vec<Cell>)],
+    columns: &[Option<&str>],
+    names: &[&str],
+) -> impl Iterator<Item = (usize, &'a str)> + Clone + use<'a> {
+    let position = |name: &&str| columns.iter().position(|other| *other == Some(*name));
+    let indices: Vec<usize> = names.iter().filter_map(position).collect();
+    rows.iter().flat_map(move |(line, cells)| {
+        let cells = indices
+            .clone()
+            .into_iter()
+            .filter_map(|index| cells.get(index));
+        cells.map(|cell| (*line, cell.text.trim()))
+    })
+}
+
+/// The decimal mark of the times. Fails if a time can be read in two ways.
+fn time_mark<'a>(
+    separator: char,
+    times: impl Iterator<Item = (usize, &'a str)> + Clone,
+) -> Result<char, ParseError> {
+    marks::decimal_mark(separator, times).map_err(|(line, time)| {
         let (name, mark) = if time.contains(',') {
-("comma", ',')
-} else {
-("point", '.')
-};
+            ("comma", ',')
+        } else {
+            ("point", '.')
+        };
         let allowed = format!("all times with a point before the decimals, and nothing after the thousands. Here the {name} may be either. If decimals follow it, give whole numbers some too: 13{mark}0");
         error_at(line, "a time", quoted(time), &allowed)
-    })?;
-    notes.extend(marks::guessed(separator, mark, cells(&TIMES)));
-    if separator == ',' && !are_quoted {
-        notes.extend(doubts::parted_number(&rows, &names, &columns));
-    }
-    let of_values = marks::sure_mark(cells(&VALUES)).unwrap_or(mark);
-    notes.extend(doubts::same_number(&rows, &columns, of_values));
-    let mut times = cells(&TIMES).filter(|(_, time)| has_power(time));
-    let mut values = cells(&VALUES).filter(|(_, value)| has_power(value) || has_zeros(value));
-    let rounded = times.next().or_else(|| values.next());
-    let rounded = rounded.or_else(|| all_cut_off(cells(&TIMES)));
-    let rounded = rounded.map(|(line, number)| {
-        format!("Line {line} has the number {number}, which looks rounded. If a program has rounded it, a broken promise can look kept. Then save the history again with all digits.")
-    });
-    drop((times, values));
-    for (line, cells) in rows {
-        let mut fields = Fields::new();
-        for (column, cell) in columns.iter().zip(cells) {
-            let Some(name) = column else { continue };
-            // Skips empty cells. But an empty `return` is an unknown outcome, and an empty value is null.
-            if cell.is_empty() && *name != "return" && !VALUES.contains(name) {
-                continue;
-            }
-            // A time is a number, even in quotes.
-            let is_time = TIMES.contains(name);
-            let has_comma = of_values == ',' && VALUES.contains(name) && !cell.is_quoted;
-            let mark = if is_time { mark } else { of_values };
-            let plain = (is_time || has_comma).then(|| marks::plain(cell.text.trim(), mark));
-            let cell = Cell {
-                is_quoted: cell.is_quoted && !is_time,
-                text: plain.flatten().unwrap_or(cell.text),
-            };
-            let value = match *name {
-                "session" | "key" | "op" => Scalar::Text(cell.text),
-                _ => cell.value(),
-            };
-            fields.push((Cow::Borrowed(*name), Json::Scalar(value)));
-        }
-        if !columns.contains(&Some("key")) {
-            fields.push((
-                Cow::Borrowed("key"),
-                Json::Scalar(Scalar::Text("register".to_owned())),
-            ));
-        }
-        take(line, fields)?;
-    }
-    let mut unused = Unused::default();
-    for (name, column) in names.iter().zip(&columns) {
-        if !column.is_some_and(counts) && !name.text.is_empty() {
-            unused.add(&name.text);
-        }
-    }
-    Ok(Table {
-        doubts: notes,
-        rounded,
-        unused,
     })
+}
+
+/// A sentence about the first time or value that looks rounded.
+fn rounding_warning<'a>(
+    times: impl Iterator<Item = (usize, &'a str)> + Clone,
+    mut values: impl Iterator<Item = (usize, &'a str)>,
+) -> Option<String> {
+    let (line, number) = times
+        .clone()
+        .find(|(_, time)| has_power(time))
+        .or_else(|| values.find(|(_, value)| has_power(value) || has_zeros(value)))
+        .or_else(|| all_cut_off(times))?;
+    Some(format!(
+        "Line {line} has the number {number}, which looks rounded. If a program has rounded it, a broken promise can look kept. Then save the history again with all digits."
+    ))
+}
+
+/// The fields that a line of JSON would have for this row. The marks are the decimal marks of the times and of the values.
+fn row_fields(
+    cells: Vec<Cell>,
+    columns: &[Option<&'static str>],
+    time_mark: char,
+    value_mark: char,
+) -> Fields {
+    let mut fields = Fields::new();
+    for (column, cell) in columns.iter().zip(cells) {
+        let Some(name) = column else { continue };
+        // Skips empty cells. But an empty `return` is an unknown outcome, and an empty value is null.
+        if cell.is_empty() && *name != "return" && !VALUES.contains(name) {
+            continue;
+        }
+        // A time is a number, even in quotes.
+        let is_time = TIMES.contains(name);
+        let has_comma = value_mark == ',' && VALUES.contains(name) && !cell.is_quoted;
+        let mark = if is_time { time_mark } else { value_mark };
+        let plain = (is_time || has_comma).then(|| marks::to_json_number(cell.text.trim(), mark));
+        let cell = Cell {
+            is_quoted: cell.is_quoted && !is_time,
+            text: plain.flatten().unwrap_or(cell.text),
+        };
+        let value = match *name {
+            "session" | "key" | "op" => Scalar::Text(cell.text),
+            _ => cell.value(),
+        };
+        fields.push((Cow::Borrowed(*name), Json::Scalar(value)));
+    }
+    if !columns.contains(&Some("key")) {
+        fields.push((
+            Cow::Borrowed("key"),
+            Json::Scalar(Scalar::Text("register".to_owned())),
+        ));
+    }
+    fields
 }
 
 /// The rows of a table, each with its line.
@@ -255,7 +325,7 @@ fn cleaned(text: &str, separator: char) -> Result<(Rows, bool), ParseError> {
         '|' => without_frame(text),
         _ => Cow::Borrowed(text),
     };
-    let mut rows = rows(&text, separator)?;
+    let mut rows = tokenize(&text, separator)?;
     rows.retain(|(_, row)| !is_decoration(row));
     if separator == '|' {
         let cells = rows.iter_mut().flat_map(|(_, row)| row);
@@ -263,7 +333,7 @@ fn cleaned(text: &str, separator: char) -> Result<(Rows, bool), ParseError> {
     }
     // Skips the lines above the names.
     let mut above = rows.iter().take(ABOVE_MAX);
-    let names = above.position(|(_, row)| has_needed(row.iter().map(|cell| cell.text.as_str())));
+    let names = above.position(|(_, row)| has_required(row.iter().map(|cell| cell.text.as_str())));
     rows.drain(..names.unwrap_or(0));
     // If a program puts all cells in quotes, the quotes mean nothing.
     let are_quoted = rows
@@ -281,25 +351,20 @@ fn cleaned(text: &str, separator: char) -> Result<(Rows, bool), ParseError> {
 fn columns(line: usize, names: &[Cell]) -> Result<Vec<Option<&'static str>>, ParseError> {
     let mut columns: Vec<Option<&str>> = names.iter().map(|cell| column(&cell.text)).collect();
     // A column with the name itself counts more than one with another name for the same.
-    for place in 0..columns.len() {
-        let is_exact = |place: usize| {
-            columns[place].is_some_and(|name| names[place].text.trim().eq_ignore_ascii_case(name))
+    for index in 0..columns.len() {
+        let is_exact = |index: usize| {
+            columns[index].is_some_and(|name| names[index].text.trim().eq_ignore_ascii_case(name))
         };
-        let mut same = (0..columns.len()).filter(|other| columns[*other] == columns[place]);
-        if columns[place].is_some() && !is_exact(place) && same.any(is_exact) {
-            columns[place] = of_failure(&names[place].text);
+        let mut same = (0..columns.len()).filter(|other| columns[*other] == columns[index]);
+        if columns[index].is_some() && !is_exact(index) && same.any(is_exact) {
+            columns[index] = failure_column(&names[index].text);
         }
     }
-    for needed in NEEDED {
-        if !columns.contains(&Some(needed)) {
+    for required in REQUIRED {
+        if !columns.contains(&Some(required)) {
             let named: Vec<&str> = names.iter().map(|cell| cell.text.as_str()).collect();
             let allowed = format!("The header has only {}", named.join(", "));
-            return Err(error_at(
-                line,
-                needed,
-                super::NO_COLUMN.to_owned(),
-                &allowed,
-            ));
+            return Err(error_at(line, required, NO_COLUMN.to_owned(), &allowed));
         }
     }
     Ok(columns)
@@ -307,13 +372,14 @@ fn columns(line: usize, names: &[Cell]) -> Result<Vec<Option<&'static str>>, Par
 
 /// Removes the comments between operations. Returns a sentence about one that may be an operation.
 fn drop_comments(rows: &mut Vec<(usize, Vec<Cell>)>, columns: &[Option<&str>]) -> Option<String> {
-    let needed = ["op", "invoke"].map(|name| columns.iter().position(|one| *one == Some(name)));
+    let required =
+        ["op", "invoke"].map(|name| columns.iter().position(|column| *column == Some(name)));
     let is_operation = |cells: &[Cell]| {
-        let mut needed = needed.iter().flatten().map(|place| cells.get(*place));
-        needed.all(|cell| cell.is_some_and(|cell| !cell.text.is_empty()))
+        let mut required = required.iter().flatten().map(|index| cells.get(*index));
+        required.all(|cell| cell.is_some_and(|cell| !cell.text.is_empty()))
     };
-    // Sessions may have names such as #1, but then all of them have.
-    let are_names = rows.iter().all(|(_, cells)| is_comment(&cells[0].text));
+    // If all rows look like comments, their sessions have names such as #1.
+    let are_all_comments = rows.iter().all(|(_, cells)| is_comment(&cells[0].text));
     let mut doubt = None;
     rows.retain(|(line, cells)| {
         let first = &cells[0];
@@ -324,17 +390,17 @@ fn drop_comments(rows: &mut Vec<(usize, Vec<Cell>)>, columns: &[Option<&str>]) -
         let rest = first.text.strip_prefix(mark);
         let may_be_name =
             rest.is_some_and(|rest| !rest.starts_with(is_blank)) && is_operation(cells);
-        if may_be_name && !are_names {
+        if may_be_name && !are_all_comments {
             doubt.get_or_insert_with(|| {
                 format!("Line {line} begins with {mark}, so it does not count. If that is part of a name, put the name in quotes.")
             });
         }
-        may_be_name && are_names
+        may_be_name && are_all_comments
     });
     doubt
 }
 
-/// Whether it is a row that a database's command line adds: dashes below the names, or "(3 rows)" at the end.
+/// Whether this is a row that a database's command line adds: dashes below the names, or "(3 rows)" at the end.
 fn is_decoration(row: &[Cell]) -> bool {
     match row {
         [Cell { text, .. }] => {
@@ -364,34 +430,34 @@ fn without_frame(text: &str) -> Cow<'_, str> {
 }
 
 /// Renames the fields of an operation that have one of the other names for a column, or its name in capitals.
-pub fn named(mut fields: Fields) -> Fields {
+pub fn normalize_field_names(mut fields: Fields) -> Fields {
     let has = |fields: &Fields, name: &str| fields.iter().any(|(other, _)| other == name);
-    for place in 0..fields.len() {
-        let name = &fields[place].0;
+    for index in 0..fields.len() {
+        let name = &fields[index].0;
         if name.bytes().any(|byte| byte.is_ascii_uppercase())
             && let Some((column, _)) = COLUMNS
                 .iter()
                 .find(|(column, _)| name.eq_ignore_ascii_case(column))
             && !has(&fields, column)
         {
-            fields[place].0 = Cow::Borrowed(column);
+            fields[index].0 = Cow::Borrowed(column);
         }
     }
-    if NEEDED.iter().all(|needed| has(&fields, needed)) {
+    if REQUIRED.iter().all(|required| has(&fields, required)) {
         return fields;
     }
     let units = fields.iter();
-    let mut units = units.filter_map(|(name, _)| Some(same_unit(without_unit(name)?.1)));
+    let mut units = units.filter_map(|(name, _)| Some(canonical_unit(split_unit(name)?.1)));
     if let Some(unit) = units.next()
         && units.any(|other| other != unit)
     {
         return fields;
     }
-    for place in 0..fields.len() {
-        if let Some(name) = column(&fields[place].0)
+    for index in 0..fields.len() {
+        if let Some(name) = column(&fields[index].0)
             && !has(&fields, name)
         {
-            fields[place].0 = Cow::Borrowed(name);
+            fields[index].0 = Cow::Borrowed(name);
         }
     }
     fields
@@ -404,22 +470,22 @@ fn maybe_keys(
     columns: &[Option<&str>],
     rows: &[(usize, Vec<Cell>)],
 ) -> Option<String> {
-    let is_full = |place: usize| {
-        let mut cells = rows.iter().map(|(_, cells)| cells.get(place));
+    let is_full = |index: usize| {
+        let mut cells = rows.iter().map(|(_, cells)| cells.get(index));
         cells.all(|cell| cell.is_some_and(|cell| !cell.text.is_empty()))
     };
     let others = names.iter().zip(columns).enumerate();
-    let others = others.filter(|(place, (_, column))| column.is_none() && is_full(*place));
+    let others = others.filter(|(index, (_, column))| column.is_none() && is_full(*index));
     let others: Vec<String> = others.map(|(_, (name, _))| quoted(&name.text)).collect();
     (!columns.contains(&Some("key")) && !others.is_empty()).then(|| others.join(" or "))
 }
 
-/// Whether a field of an operation counts, by its name here.
-pub fn counts(name: &str) -> bool {
+/// Whether a field of an operation counts, by its canonical name.
+pub fn is_known_field(name: &str) -> bool {
     COLUMNS.iter().any(|(column, _)| *column == name)
 }
 
-/// The column that a name means; `None` if it does not matter here.
+/// The canonical name for a column's name or alias; `None` if the column is ignored.
 pub fn column(name: &str) -> Option<&'static str> {
     let named = |name: &str| {
         let name = name.trim().to_lowercase();
@@ -429,20 +495,20 @@ pub fn column(name: &str) -> Option<&'static str> {
     };
     named(name)
         .or_else(|| {
-            let column = named(without_unit(name)?.0);
+            let column = named(split_unit(name)?.0);
             column.filter(|column| TIMES.contains(column))
         })
-        .or_else(|| of_failure(name))
+        .or_else(|| failure_column(name))
 }
 
-/// The name of a column that may say that an operation has failed.
-fn of_failure(name: &str) -> Option<&'static str> {
-    let mut names = FAILURES.into_iter();
-    names.find(|one| name.trim().eq_ignore_ascii_case(one))
+/// The canonical name, if this column may say that an operation has failed.
+fn failure_column(name: &str) -> Option<&'static str> {
+    let mut names = FAILURE_FIELDS.into_iter();
+    names.find(|field| name.trim().eq_ignore_ascii_case(field))
 }
 
 /// The name of a column and its unit, as in `invoke (ms)` or `invoke_ms`. `None` if it has no unit.
-fn without_unit(name: &str) -> Option<(&str, &str)> {
+fn split_unit(name: &str) -> Option<(&str, &str)> {
     let name = name.trim().trim_end_matches([')', ']']);
     let (name, unit) = name.rsplit_once(['(', '[', '_', ' '])?;
     UNITS
@@ -451,7 +517,7 @@ fn without_unit(name: &str) -> Option<(&str, &str)> {
 }
 
 /// One name for units that have several.
-fn same_unit(unit: &str) -> &str {
+fn canonical_unit(unit: &str) -> &str {
     match unit {
         "us" | "μs" => "µs",
         "sec" | "seconds" => "s",
@@ -505,27 +571,27 @@ impl Cell {
 }
 
 /// The rows that are not empty, with their lines.
-fn rows(text: &str, separator: char) -> Result<Vec<(usize, Vec<Cell>)>, ParseError> {
+fn tokenize(text: &str, separator: char) -> Result<Vec<(usize, Vec<Cell>)>, ParseError> {
     let mut rows = Vec::new();
     let (mut line, mut begin) = (1, 1);
     let mut row = vec![Cell::default()];
     let mut characters = text.chars().peekable();
-    let mut is_open = false;
+    let mut is_in_quotes = false;
     while let Some(next) = characters.next() {
         line += usize::from(next == '\n');
         let cell = row.last_mut().expect("a row has at least one cell");
         match next {
-            '"' if is_open && characters.peek() == Some(&'"') => {
+            '"' if is_in_quotes && characters.peek() == Some(&'"') => {
                 characters.next();
                 cell.text.push('"');
             }
-            '"' if is_open => is_open = false,
+            '"' if is_in_quotes => is_in_quotes = false,
             '"' if cell.text.trim().is_empty() => {
                 // Blanks before a quote mean nothing.
                 cell.text.clear();
-                (is_open, cell.is_quoted) = (true, true);
+                (is_in_quotes, cell.is_quoted) = (true, true);
             }
-            _ if is_open => cell.text.push(next),
+            _ if is_in_quotes => cell.text.push(next),
             '\n' => {
                 let done = std::mem::replace(&mut row, vec![Cell::default()]);
                 rows.extend(trimmed(done).map(|row| (begin, row)));
@@ -547,7 +613,7 @@ fn rows(text: &str, separator: char) -> Result<Vec<(usize, Vec<Cell>)>, ParseErr
             _ => cell.text.push(next),
         }
     }
-    if is_open {
+    if is_in_quotes {
         let last = row.pop().unwrap_or_default();
         return Err(error_at(
             begin,

@@ -1,21 +1,21 @@
-//! The forms in which Jepsen writes a history, and the events in them.
+//! Detects the format of a Jepsen history, and parses its events.
 //!
 //! Jepsen writes two events for each operation: one when it is invoked, and one when it ends. `history.edn` has a map for each,
 //! and other tools save the same maps as JSON. `history.txt` has a line for each, and so has `jepsen.log`, among other lines.
 
 use text::confusables::is_blank;
 
-use super::workload::Function;
 use crate::json::{self, Json, Scalar, quoted};
+use crate::read::error::{ParseError, error_at};
 use crate::read::scan::{Notation, Scanner, newlines};
-use crate::read::{ParseError, csv, error_at, is_comment, start};
+use crate::read::{csv, is_comment, prefix};
 
 /// The ways in which an operation begins and ends.
 pub(super) const TYPES: [&str; 4] = ["invoke", "ok", "fail", "info"];
 
 /// The fields of an event that count.
 const FIELDS: [&str; 7] = ["process", "type", "f", "key", "value", "index", "time"];
-/// What [`Function::named`] knows, and the name of a transaction.
+/// The names that [`Function::named`] knows, and the name of a transaction.
 const FUNCTIONS: [&str; 11] = [
     "read", "r", "get", "write", "w", "put", "append", "cas", "acquire", "release", "txn",
 ];
@@ -23,7 +23,7 @@ const FUNCTIONS: [&str; 11] = [
 /// How many bytes of a log may come before its first operation, unless it begins as Jepsen's logs do.
 const PREAMBLE_MAX: usize = 1 << 20;
 
-/// A form of a history.
+/// A format in which Jepsen or its tools write a history.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum JepsenFormat {
     /// Maps, in a list or not.
@@ -34,15 +34,15 @@ pub enum JepsenFormat {
     Messages,
 }
 
-/// The form of a text; `None` if it is not from Jepsen.
-pub fn form(text: &str) -> Option<JepsenFormat> {
-    let head = start(text, PREAMBLE_MAX);
+/// The format of a text; `None` if it is not from Jepsen.
+pub fn detect_format(text: &str) -> Option<JepsenFormat> {
+    let head = prefix(text, PREAMBLE_MAX);
     let first = head.trim_start_matches(|next: char| is_blank(next) || "[({,".contains(next));
     if [":", "#jepsen", "#:", ";"]
         .iter()
-        .any(|it| first.starts_with(it))
+        .any(|marker| first.starts_with(marker))
     {
-        let is_log = head.lines().next().and_then(logged).is_some();
+        let is_log = head.lines().next().and_then(split_log_line).is_some();
         return Some(if is_log {
             JepsenFormat::Lines
         } else {
@@ -50,18 +50,18 @@ pub fn form(text: &str) -> Option<JepsenFormat> {
         });
     }
     if let Some(object) = first_object(head) {
-        return json_form(object);
+        return detect_json_format(object);
     }
     // A remark in a table or a comment may quote a log.
-    let is_other =
+    let is_other_format =
         csv::has_header(head) || first.starts_with(['#', '/']) && head.contains("\"invoke\"");
-    let has_event = || head.lines().any(|line| logged(line).is_some());
+    let has_event = || head.lines().any(|line| split_log_line(line).is_some());
     let is_log = || {
         ["jepsen.core", "jepsen.cli", "jepsen.util"]
             .iter()
-            .any(|it| head.contains(it))
+            .any(|logger| head.contains(logger))
     };
-    (!is_other && (is_log() || has_event())).then_some(JepsenFormat::Lines)
+    (!is_other_format && (is_log() || has_event())).then_some(JepsenFormat::Lines)
 }
 
 /// The text from its first brace on, if only comments and brackets stand before that.
@@ -73,11 +73,11 @@ pub fn first_object(text: &str) -> Option<&str> {
     Some(&text[text[..text.len() - rest.len()].rfind('{')?..])
 }
 
-/// The form of a text that begins with a JSON object.
-fn json_form(text: &str) -> Option<JepsenFormat> {
+/// The format of a text that begins with a JSON object.
+fn detect_json_format(text: &str) -> Option<JepsenFormat> {
     let (mut has_type, mut has_process, mut has_f, mut has_time) = (false, false, false, false);
     let (mut has_message, mut has_logger) = (false, false);
-    let mut scanner = Scanner::new(start(text, PREAMBLE_MAX), Notation::Json);
+    let mut scanner = Scanner::new(prefix(text, PREAMBLE_MAX), Notation::Json);
     // What was found before an error is enough.
     let _ = scanner.fields(|name, value| match term(name) {
         "type" => has_type |= TYPES.contains(&term(value)),
@@ -88,11 +88,13 @@ fn json_form(text: &str) -> Option<JepsenFormat> {
         name => has_time |= csv::column(name) == Some("invoke"),
     });
     // Two of the three are enough. Then the reader can say what is wrong with the third.
-    let signs = u8::from(has_type) + u8::from(has_process) + u8::from(has_f);
-    match has_time {
-        false if signs >= 2 => Some(JepsenFormat::Maps(Notation::Json)),
-        false if has_message && has_logger => Some(JepsenFormat::Messages),
-        _ => None,
+    let evidence = u8::from(has_type) + u8::from(has_process) + u8::from(has_f);
+    if has_time {
+        None
+    } else if evidence >= 2 {
+        Some(JepsenFormat::Maps(Notation::Json))
+    } else {
+        (has_message && has_logger).then_some(JepsenFormat::Messages)
     }
 }
 
@@ -115,12 +117,14 @@ pub(super) fn messages(text: &str) -> String {
 
 /// A keyword without its colon, or a string without its quotes.
 pub(super) fn word(value: &str) -> &str {
-    let bare = value.strip_prefix('"').and_then(|it| it.strip_suffix('"'));
+    let bare = value
+        .strip_prefix('"')
+        .and_then(|rest| rest.strip_suffix('"'));
     let bare = bare.unwrap_or(value);
     bare.strip_prefix(':').unwrap_or(bare)
 }
 
-/// The same, but in small letters if it names a field, a type or a function. Not for keys and values, whose case counts.
+/// Like [`word`], but in lower case if it names a field, a type or a function. Not for keys and values, whose case counts.
 pub(super) fn term(value: &str) -> &str {
     let word = word(value);
     if !word.bytes().any(|byte| byte.is_ascii_uppercase()) {
@@ -132,11 +136,36 @@ pub(super) fn term(value: &str) -> &str {
         .unwrap_or(word)
 }
 
-/// An event. Its fields are as the file has them, and empty if they are missing.
+/// What the operations of a register or a lock do.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Function {
+    Read,
+    Write,
+    Append,
+    Cas,
+    Acquire,
+    Release,
+}
+
+impl Function {
+    pub(super) fn named(f: &str) -> Option<Self> {
+        Some(match term(f) {
+            "read" | "r" | "get" => Function::Read,
+            "write" | "w" | "put" => Function::Write,
+            "append" => Function::Append,
+            "cas" => Function::Cas,
+            "acquire" => Function::Acquire,
+            "release" => Function::Release,
+            _ => return None,
+        })
+    }
+}
+
+/// An event, with fields that are as the file has them, or empty if they are missing.
 #[derive(Clone, Copy, Default)]
 pub(super) struct Event<'a> {
     pub(super) line: u32,
-    /// Its number among the events, from 1.
+    /// The number among the events, from 1.
     pub(super) entry: u32,
     pub(super) process: &'a str,
     pub(super) kind: &'a str,
@@ -147,14 +176,17 @@ pub(super) struct Event<'a> {
     pub(super) time: &'a str,
 }
 
-/// Gets an event and all its text.
-pub(super) type Take<'a, 'b> = dyn FnMut(&Event<'a>, &'a str) -> Result<(), ParseError> + 'b;
+/// A callback for an event and its whole text.
+pub(super) type OnEvent<'a, 'b> = dyn FnMut(&Event<'a>, &'a str) -> Result<(), ParseError> + 'b;
 
-/// Gives `take` each event of a log.
-pub(super) fn of_lines<'a>(text: &'a str, take: &mut Take<'a, '_>) -> Result<(), ParseError> {
+/// Calls `on_event` with each event of a log.
+pub(super) fn for_each_in_log<'a>(
+    text: &'a str,
+    on_event: &mut OnEvent<'a, '_>,
+) -> Result<(), ParseError> {
     let (mut has_logger, mut is_analysis) = (false, false);
     for (whole, line) in text.split('\n').zip(1..) {
-        let Some([process, kind, f, rest]) = logged(whole) else {
+        let Some([process, kind, f, rest]) = split_log_line(whole) else {
             is_analysis |= has_logger && whole.contains("Analyzing");
             continue;
         };
@@ -191,31 +223,31 @@ pub(super) fn of_lines<'a>(text: &'a str, take: &mut Take<'a, '_>) -> Result<(),
             value,
             ..Event::default()
         };
-        take(&event, whole)?;
+        on_event(&event, whole)?;
     }
     Ok(())
 }
 
 /// The process, the type, the name of the operation and the rest of a line in a log. Between them are tabs or spaces. Before
 /// them may be when and by whom the line was written.
-fn logged(line: &str) -> Option<[&str; 4]> {
+fn split_log_line(line: &str) -> Option<[&str; 4]> {
     let is_gap = |byte: &u8| matches!(byte, b' ' | b'\t');
     let bytes = line.as_bytes();
-    let mut colons = line.match_indices(':').map(|(at, _)| at);
-    colons.find_map(|at| {
-        let before = &bytes[..at];
+    let mut colons = line.match_indices(':').map(|(colon, _)| colon);
+    colons.find_map(|colon| {
+        let before = &bytes[..colon];
         before.last().filter(|last| is_gap(last))?;
-        let (kind, rest) = first_word(&line[at..]);
+        let (kind, rest) = first_word(&line[colon..]);
         let (f, rest) = first_word(rest.trim_ascii_start());
         // An operation with a wrong type is refused later. It must not pass as some other line of the log.
-        let is_operation = || bytes[at - 1] == b'\t' && Function::named(f).is_some();
+        let is_operation = || bytes[colon - 1] == b'\t' && Function::named(f).is_some();
         (TYPES.contains(&term(kind)) || is_operation()).then_some(())?;
         let before = before.trim_ascii_end();
         let begin = before.iter().rposition(is_gap).map_or(0, |gap| gap + 1);
         let process = &line[begin..before.len()];
         let is_process = process.bytes().all(|byte| byte.is_ascii_digit())
             || process.eq_ignore_ascii_case(":nemesis")
-            || bytes[at - 1] == b'\t';
+            || bytes[colon - 1] == b'\t';
         let is_name = f.starts_with([':', '"']) || f.eq_ignore_ascii_case("nil");
         (is_process && is_name && !process.is_empty()).then_some([process, kind, f, rest])
     })
@@ -229,17 +261,17 @@ fn first_word(text: &str) -> (&str, &str) {
     )
 }
 
-/// Gives `take` each map of a file, whether they are in a list or not.
-pub(super) fn of_maps<'a>(
+/// Calls `on_event` with each map of a file, whether they are in a list or not.
+pub(super) fn for_each_map<'a>(
     text: &'a str,
     notation: Notation,
-    take: &mut Take<'a, '_>,
+    on_event: &mut OnEvent<'a, '_>,
 ) -> Result<(), ParseError> {
     let mut scanner = Scanner::new(text, notation);
     let (mut is_in_list, mut line, mut counted, mut entry) = (false, 1, 0, 0);
     loop {
         scanner
-            .space()
+            .skip_space()
             .map_err(|allowed| scanner.error_at(allowed))?;
         match (scanner.peek(), is_in_list) {
             (None, false) => return Ok(()),
@@ -248,14 +280,14 @@ pub(super) fn of_maps<'a>(
                     .error_at("a map, or the end of the list. The file may have been cut off"));
             }
             (Some(b'[' | b'('), false) | (Some(b']' | b')'), true) => {
-                scanner.at += 1;
+                scanner.offset += 1;
                 is_in_list = !is_in_list;
                 continue;
             }
             _ => {}
         }
-        line += newlines(&text[counted..scanner.at]) as u32;
-        (counted, entry) = (scanner.at, entry + 1);
+        line += newlines(&text[counted..scanner.offset]) as u32;
+        (counted, entry) = (scanner.offset, entry + 1);
         let mut event = Event {
             line,
             entry,
@@ -278,6 +310,6 @@ pub(super) fn of_maps<'a>(
             }
         });
         let whole = whole.and_then(|whole| whole.ok_or("a map"));
-        take(&event, whole.map_err(|allowed| scanner.error_at(allowed))?)?;
+        on_event(&event, whole.map_err(|allowed| scanner.error_at(allowed))?)?;
     }
 }

@@ -1,18 +1,21 @@
-//! A history of Jepsen, as Jepsen and the tools around it write it.
+//! Reads a history of Jepsen, as Jepsen and the tools around it write it.
 //!
-//! The file has its events in the order of time, so their places in the file serve as times.
+//! Each operation has two events: its invocation, and its completion (`:ok`, `:fail` or `:info`). The file has them in the
+//! order of time, so their positions serve as times.
 
 use std::collections::BTreeMap;
 
+use super::SESSIONS_MAX;
+use super::builder::HistoryBuilder;
 use super::bytes::NO_TEXT;
 use super::census::Census;
+use super::error::{ENTRY_NUMBERS_WARNING, NOTHING, ParseError, WORKLOAD, check_limit, error_at};
 use super::scan::Notation;
-use super::{File, NOTHING, ParseError, SESSIONS_MAX, WORKLOAD, error_at, limit};
 use crate::json::{self, Fields, Json, Scalar};
-use events::{Event, TYPES, Take, term, word};
-use workload::{Function, Keyed, Part, shown};
+use events::{Event, Function, OnEvent, TYPES, term, word};
+use workload::{KeyDetector, Part, shown};
 
-pub use events::{JepsenFormat, first_object, form};
+pub use events::{JepsenFormat, detect_format, first_object};
 
 mod events;
 mod values;
@@ -21,19 +24,23 @@ mod workload;
 /// The name of the only key, if the history names none.
 const ONLY_KEY: &str = "register";
 
-/// Reads the operations of a history into a file.
-pub fn read(text: &str, form: JepsenFormat, file: &mut File) -> Result<(), ParseError> {
-    if form == JepsenFormat::Messages {
-        return read(&events::messages(text), JepsenFormat::Lines, file);
+/// Reads the operations of a history into the builder.
+pub fn read(
+    text: &str,
+    format: JepsenFormat,
+    builder: &mut HistoryBuilder,
+) -> Result<(), ParseError> {
+    if format == JepsenFormat::Messages {
+        return read(&events::messages(text), JepsenFormat::Lines, builder);
     }
-    let source = Source { text, form };
-    source.count()?;
+    let source = Source { text, format };
+    source.check_limits()?;
     let mut events = Vec::new();
-    source.of_clients(&mut |event, _| {
+    source.for_each_client_event(&mut |event, _| {
         events.push(*event);
         Ok(())
     })?;
-    if events.is_empty() && form == JepsenFormat::Lines {
+    if events.is_empty() && format == JepsenFormat::Lines {
         return Err(ParseError {
             line: None,
             field: "the file".to_owned(),
@@ -41,69 +48,82 @@ pub fn read(text: &str, form: JepsenFormat, file: &mut File) -> Result<(), Parse
             allowed: "a log with them, or history.edn from the same folder".to_owned(),
         });
     }
-    let are_counted = share_a_line(
+    // If invocations share a line, operations are numbered by entry instead.
+    let numbers_entries = share_a_line(
         events
             .iter()
             .filter(|event| term(event.kind) == "invoke")
-            .map(|it| it.line),
+            .map(|event| event.line),
     );
-    file.doubts
-        .extend(are_counted.then(|| super::COUNTED.to_owned()));
-    file.doubts.extend(put_in_order(&mut events));
-    if form == JepsenFormat::Lines && text.matches("jepsen.core: Running test").nth(1).is_some() {
+    builder
+        .doubts
+        .extend(numbers_entries.then(|| ENTRY_NUMBERS_WARNING.to_owned()));
+    builder.doubts.extend(sort_events(&mut events));
+    if format == JepsenFormat::Lines && text.matches("jepsen.core: Running test").nth(1).is_some() {
         let doubt = "This log has several tests, which count as one history. Judge each alone.";
-        file.doubts.push(doubt.to_owned());
+        builder.doubts.push(doubt.to_owned());
     }
     let notation = source.notation();
-    let mut keyed = Keyed::default();
-    events.iter().for_each(|it| keyed.hear(it, notation));
-    let is_keyed = keyed.is_so();
-    file.unused.has_answer_lines = true;
-    for (begun, ended) in operations(&events)? {
+    let mut key_detector = KeyDetector::default();
+    events
+        .iter()
+        .for_each(|event| key_detector.observe(event, notation));
+    let is_keyed = key_detector.has_keys();
+    builder.unused.has_answer_lines = true;
+    for (begun, ended) in pair_events(&events)? {
         let invocation = &events[begun];
         let end = ended.map(|ended| &events[ended]);
         let kind = end.map(|end| term(end.kind));
         if kind == Some("fail") {
-            file.unused.failed += 1;
+            builder.unused.failed += 1;
             continue;
         }
-        let ended = ended.filter(|_| kind == Some("ok"));
+        // After `:info`, the outcome is unknown.
+        let ended = if kind == Some("ok") { ended } else { None };
         let mut event = *invocation;
-        if let Some(end) = end.filter(|_| event.key.is_empty()) {
+        if let Some(end) = end
+            && event.key.is_empty()
+        {
             event.key = end.key;
         }
         // A written value is known from the start. A read value is known only at the end.
-        let writes = matches!(Function::named(event.f), Some(it) if it != Function::Read);
+        let writes =
+            matches!(Function::named(event.f), Some(function) if function != Function::Read);
         match ended {
             Some(ended) if !writes => event.value = events[ended].value,
             None if Function::named(event.f) == Some(Function::Read)
                 && values::is_nil(event.value)
                 && is_keyed =>
             {
-                file.unanswered_reads += 1;
+                builder.unanswered_reads += 1;
                 continue;
             }
             _ => {}
         }
-        let line = if are_counted { event.entry } else { event.line };
+        let line = if numbers_entries {
+            event.entry
+        } else {
+            event.line
+        };
         workload::parts(&event, notation, is_keyed, &mut |part| {
             if values::items(part.values[0], notation).is_some() {
-                file.first_list
+                builder
+                    .first_list
                     .get_or_insert_with(|| workload::collection(&event));
             }
-            file.operation(line as usize, fields(&event, part, notation, begun, ended)?)
+            builder.add_operation(line as usize, fields(&event, part, notation, begun, ended)?)
         })?;
     }
     Ok(())
 }
 
 /// The entries of a history, if its proofs name those and not lines.
-pub fn entries(text: &str, form: JepsenFormat) -> Option<Vec<&str>> {
-    let JepsenFormat::Maps(notation) = form else {
+pub fn entries(text: &str, format: JepsenFormat) -> Option<Vec<&str>> {
+    let JepsenFormat::Maps(notation) = format else {
         return None;
     };
     let (mut entries, mut invoked) = (Vec::new(), Vec::new());
-    let read = events::of_maps(text, notation, &mut |event, whole| {
+    let read = events::for_each_map(text, notation, &mut |event, whole| {
         entries.push(whole);
         invoked
             .extend((is_of_client(event)? && term(event.kind) == "invoke").then_some(event.line));
@@ -113,47 +133,49 @@ pub fn entries(text: &str, form: JepsenFormat) -> Option<Vec<&str>> {
 }
 
 fn share_a_line(lines: impl Iterator<Item = u32>) -> bool {
-    !lines.is_sorted_by(|one, next| one < next)
+    !lines.is_sorted_by(|a, b| a < b)
 }
 
 /// A text with events.
 struct Source<'a> {
     text: &'a str,
-    form: JepsenFormat,
+    format: JepsenFormat,
 }
 
 impl<'a> Source<'a> {
     fn notation(&self) -> Notation {
-        match self.form {
+        match self.format {
             JepsenFormat::Maps(notation) => notation,
             JepsenFormat::Lines | JepsenFormat::Messages => Notation::Edn,
         }
     }
 
-    /// Gives `take` each event of a client.
-    fn of_clients(&self, take: &mut Take<'a, '_>) -> Result<(), ParseError> {
-        let take: &mut Take<'a, '_> = &mut |event, whole| {
+    /// Calls `on_event` with each event of a client.
+    fn for_each_client_event(&self, on_event: &mut OnEvent<'a, '_>) -> Result<(), ParseError> {
+        let on_event: &mut OnEvent<'a, '_> = &mut |event, whole| {
             if is_of_client(event)? {
-                take(event, whole)
+                on_event(event, whole)
             } else {
                 Ok(())
             }
         };
-        match self.form {
-            JepsenFormat::Maps(notation) => events::of_maps(self.text, notation, take),
-            JepsenFormat::Lines | JepsenFormat::Messages => events::of_lines(self.text, take),
+        match self.format {
+            JepsenFormat::Maps(notation) => events::for_each_map(self.text, notation, on_event),
+            JepsenFormat::Lines | JepsenFormat::Messages => {
+                events::for_each_in_log(self.text, on_event)
+            }
         }
     }
 
     /// Refuses a history that exceeds a limit, or whose workload is not judged.
-    fn count(&self) -> Result<(), ParseError> {
+    fn check_limits(&self) -> Result<(), ParseError> {
         let (mut census, notation) = (Census::default(), self.notation());
-        let (mut open, mut last, mut keyed) = (0_usize, 0, Keyed::default());
-        self.of_clients(&mut |event, _| {
+        let (mut open, mut last, mut key_detector) = (0_usize, 0, KeyDetector::default());
+        self.for_each_client_event(&mut |event, _| {
             let (line, kind) = (event.line as usize, term(event.kind));
             last = line;
             if kind != "fail" && (kind != "invoke" || term(event.f) == "append") {
-                keyed.hear(event, notation);
+                key_detector.observe(event, notation);
             }
             if kind == "invoke" {
                 open += 1;
@@ -165,7 +187,7 @@ impl<'a> Source<'a> {
                 return Ok(());
             }
             census.session(line, event.process)?;
-            let parts = workload::parts(event, notation, keyed.is_so(), &mut |part| {
+            let parts = workload::parts(event, notation, key_detector.has_keys(), &mut |part| {
                 census.operation(line)?;
                 if kind == "ok" || part.key != ["", ""] {
                     census.key(line, &part.key)
@@ -189,7 +211,7 @@ impl<'a> Source<'a> {
         })?;
         census.with_open(last, open)?;
         let open = open.min(SESSIONS_MAX + 1);
-        limit(Some(last), "session", open, SESSIONS_MAX, "sessions")
+        check_limit(Some(last), "session", open, SESSIONS_MAX, "sessions")
     }
 }
 
@@ -222,11 +244,11 @@ fn is_of_client(event: &Event) -> Result<bool, ParseError> {
     Ok(true)
 }
 
-/// For each operation, the places of the events with which it begins and ends. They are in the order of the file.
-fn operations(events: &[Event]) -> Result<Vec<(usize, Option<usize>)>, ParseError> {
+/// For each operation, the indices of the events with which it begins and ends. They are in the order of the file.
+fn pair_events(events: &[Event]) -> Result<Vec<(usize, Option<usize>)>, ParseError> {
     let mut operations = Vec::new();
     let mut open: BTreeMap<&str, usize> = BTreeMap::new();
-    for (at, event) in events.iter().enumerate() {
+    for (index, event) in events.iter().enumerate() {
         let refuse = |allowed| {
             error_at(
                 event.line as usize,
@@ -239,11 +261,11 @@ fn operations(events: &[Event]) -> Result<Vec<(usize, Option<usize>)>, ParseErro
             if open.insert(event.process, operations.len()).is_some() {
                 return Err(refuse("a process that has ended what it did before"));
             }
-            operations.push((at, None));
+            operations.push((index, None));
         } else {
             let begun = open.remove(event.process);
             let begun = begun.ok_or_else(|| refuse("a process that has begun something"))?;
-            operations[begun].1 = Some(at);
+            operations[begun].1 = Some(index);
         }
     }
     operations.sort_by_key(|(begun, _)| events[*begun].entry);
@@ -252,7 +274,7 @@ fn operations(events: &[Event]) -> Result<Vec<(usize, Option<usize>)>, ParseErro
 
 /// Puts the events in the order in which they happened, in case somebody has sorted the lines. Returns a sentence about
 /// that. Two histories in one file have some numbers twice, and stay as they are.
-fn put_in_order(events: &mut [Event]) -> Option<String> {
+fn sort_events(events: &mut [Event]) -> Option<String> {
     let number = |event: &Event, field: &str| {
         let number = if field == "index" {
             event.index
@@ -266,16 +288,16 @@ fn put_in_order(events: &mut [Event]) -> Option<String> {
         Some((field, numbers.collect::<Option<Vec<u64>>>()?))
     })?;
     // Clients note the time a little before they write the line, so small steps back are normal.
-    let (mut first, mut last, mut back) = (u64::MAX, 0_u64, 0);
+    let (mut first, mut last, mut max_step_back) = (u64::MAX, 0_u64, 0);
     for number in &numbers {
-        back = back.max(last.saturating_sub(*number));
+        max_step_back = max_step_back.max(last.saturating_sub(*number));
         (first, last) = (first.min(*number), last.max(*number));
     }
-    if back == 0 || field == "time" && back < (last - first) / 100 {
+    if max_step_back == 0 || field == "time" && max_step_back < (last - first) / 100 {
         return None;
     }
     numbers.sort_unstable();
-    if numbers.windows(2).any(|two| two[0] == two[1]) {
+    if numbers.array_windows().any(|[a, b]| a == b) {
         return None;
     }
     events.sort_by_cached_key(|event| number(event, field));
@@ -330,8 +352,8 @@ fn fields(
         Function::Acquire => ("cas", vec![("from", free), ("to", text("held"))]),
         Function::Release => ("cas", vec![("from", text("held")), ("to", free)]),
     };
-    let moment = |at: Option<usize>| {
-        let moment = at.and_then(|at| json::parse(&at.to_string()).ok());
+    let moment = |index: Option<usize>| {
+        let moment = index.and_then(|index| json::parse(&index.to_string()).ok());
         moment.unwrap_or(Json::Scalar(Scalar::Null))
     };
     fields.extend([

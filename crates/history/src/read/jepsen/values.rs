@@ -1,4 +1,4 @@
-//! The values and keys in the events of Jepsen.
+//! Converts the EDN or JSON text of the values and keys in Jepsen's events to scalars and key names.
 
 use crate::json::{self, Json, Scalar};
 use crate::read::scan::{Notation, Scanner};
@@ -15,10 +15,12 @@ pub(super) fn is_nil(value: &str) -> bool {
 
 /// The items of a vector or a list; `None` if the value is neither.
 pub(super) fn items(value: &str, notation: Notation) -> Option<Scanner<'_>> {
-    Scanner::inside(value, notation).filter(|_| value.starts_with(['[', '(']))
+    value
+        .starts_with(['[', '('])
+        .then(|| Scanner::inside(value, notation))?
 }
 
-/// The same if there are exactly so many.
+/// The items of a vector or a list, if it has exactly `N`.
 pub(super) fn exactly<const N: usize>(value: &str, notation: Notation) -> Option<[&str; N]> {
     let mut items = items(value, notation)?;
     let mut all = [""; N];
@@ -56,8 +58,10 @@ fn unescaped(string: &str) -> String {
     let mut rest = inner.chars();
     while let Some(next) = rest.next() {
         let escaped = (next == '\\').then(|| rest.next()).flatten();
-        let code = rest.as_str().get(..4).filter(|_| escaped == Some('u'));
-        if let Some(unit) = code.and_then(|code| u16::from_str_radix(code, 16).ok()) {
+        if escaped == Some('u')
+            && let Some(code) = rest.as_str().get(..4)
+            && let Ok(unit) = u16::from_str_radix(code, 16)
+        {
             units.push(unit);
             rest.nth(3);
             continue;
@@ -77,20 +81,20 @@ fn unescaped(string: &str) -> String {
 
 /// The name of a key. Different keys get different names: a string keeps its quotes if it would look like another kind of key.
 pub(super) fn name(key: &str, notation: Notation) -> String {
-    match scalar(key).filter(|_| key.starts_with('"')) {
-        Some(Scalar::Text(text)) if !looks_like_another(&text) => text,
-        _ => written(key, notation, 0),
+    match scalar(key) {
+        Some(Scalar::Text(text)) if key.starts_with('"') && !looks_like_non_string(&text) => text,
+        _ => canonical_edn(key, notation, 0),
     }
 }
 
-fn looks_like_another(text: &str) -> bool {
+fn looks_like_non_string(text: &str) -> bool {
     let is_word = matches!(text, "nil" | "true" | "false");
     let is_number = matches!(json::parse(text), Ok(Json::Scalar(Scalar::Number(_))));
     is_word || is_number || text.starts_with([':', '[', '{', '#', '"', '\''])
 }
 
 /// A value in EDN. Equal values are written in the same way.
-fn written(value: &str, notation: Notation, depth: u32) -> String {
+fn canonical_edn(value: &str, notation: Notation, depth: u32) -> String {
     let Some(items) = Scanner::inside(value, notation) else {
         return match scalar(value) {
             Some(Scalar::Text(text)) if value.starts_with('"') => json::text(&text),
@@ -105,7 +109,9 @@ fn written(value: &str, notation: Notation, depth: u32) -> String {
     if depth == DEPTH_MAX {
         return value.to_owned();
     }
-    let mut items: Vec<String> = items.map(|it| written(it, notation, depth + 1)).collect();
+    let mut items: Vec<String> = items
+        .map(|item| canonical_edn(item, notation, depth + 1))
+        .collect();
     let (open, close) = match value.as_bytes()[0] {
         b'#' => ("#{", "}"),
         b'{' => {

@@ -1,34 +1,11 @@
-//! What an operation of Jepsen does to which keys. Registers, locks and appends are judged, and other workloads are not.
+//! Splits an operation of Jepsen into what it does to each key. Registers, locks and appends are judged, and other workloads
+//! are refused.
 
-use super::events::{Event, term, word};
+use super::events::{Event, Function, term, word};
 use super::values::{exactly, is_nil, items};
+use crate::read::error::{NOTHING, ParseError, WORKLOAD, error_at};
+use crate::read::prefix;
 use crate::read::scan::{Notation, Scanner};
-use crate::read::{NOTHING, ParseError, WORKLOAD, error_at, start};
-
-/// What the operations of a register or a lock do.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Function {
-    Read,
-    Write,
-    Append,
-    Cas,
-    Acquire,
-    Release,
-}
-
-impl Function {
-    pub(super) fn named(f: &str) -> Option<Self> {
-        Some(match term(f) {
-            "read" | "r" | "get" => Function::Read,
-            "write" | "w" | "put" => Function::Write,
-            "append" => Function::Append,
-            "cas" => Function::Cas,
-            "acquire" => Function::Acquire,
-            "release" => Function::Release,
-            _ => return None,
-        })
-    }
-}
 
 /// What an operation does to one key.
 #[derive(Clone, Copy)]
@@ -40,12 +17,17 @@ pub(super) struct Part<'a> {
     pub(super) values: [&'a str; 2],
 }
 
-/// Gets a part of an operation.
-type Take<'a, 'b> = dyn FnMut(Part<'a>) -> Result<(), ParseError> + 'b;
+/// A callback for a part of an operation.
+type OnPart<'a, 'b> = dyn FnMut(Part<'a>) -> Result<(), ParseError> + 'b;
 
 /// Whether this event shows that each value is a pair of a key and a value, as Jepsen's `independent` writes them.
 fn is_keyed(event: &Event, notation: Notation) -> bool {
-    let Some([_, value]) = exactly(event.value, notation).filter(|_| event.key.is_empty()) else {
+    let pair = if event.key.is_empty() {
+        exactly(event.value, notation)
+    } else {
+        None
+    };
+    let Some([_, value]) = pair else {
         let is_cas = Function::named(event.f) == Some(Function::Cas);
         return is_cas && exactly::<3>(event.value, notation).is_some();
     };
@@ -58,15 +40,16 @@ fn is_keyed(event: &Event, notation: Notation) -> bool {
     }
 }
 
-/// Whether the values have keys. A list of two items looks like a pair, so appends have the last word.
+/// Detects whether a history's values are pairs of a key and a value. A list of two items looks like such a pair, so the first
+/// append decides, if there is one.
 #[derive(Default)]
-pub(super) struct Keyed {
+pub(super) struct KeyDetector {
     by_any: bool,
     by_append: Option<bool>,
 }
 
-impl Keyed {
-    pub(super) fn hear(&mut self, event: &Event, notation: Notation) {
+impl KeyDetector {
+    pub(super) fn observe(&mut self, event: &Event, notation: Notation) {
         if Function::named(event.f) == Some(Function::Append) {
             self.by_append
                 .get_or_insert_with(|| is_keyed(event, notation));
@@ -74,20 +57,20 @@ impl Keyed {
         self.by_any = self.by_any || is_keyed(event, notation);
     }
 
-    pub(super) fn is_so(&self) -> bool {
+    pub(super) fn has_keys(&self) -> bool {
         self.by_append.unwrap_or(self.by_any)
     }
 }
 
-/// Gives `take` the parts of an operation. Only a transaction has several.
+/// Calls `on_part` with each of the parts of an operation. Only a transaction has several.
 pub(super) fn parts<'a>(
     event: &Event<'a>,
     notation: Notation,
     is_keyed: bool,
-    take: &mut Take<'a, '_>,
+    on_part: &mut OnPart<'a, '_>,
 ) -> Result<(), ParseError> {
     if let Some((key, steps)) = transaction(event, notation) {
-        return parts_of_transaction(event, key, steps, notation, take);
+        return parts_of_transaction(event, key, steps, notation, on_part);
     }
     let refuse =
         |allowed: &str| error_at(event.line as usize, "value", shown(event.value), allowed);
@@ -120,7 +103,7 @@ pub(super) fn parts<'a>(
         let flat = (function == Function::Cas).then(|| exactly(event.value, notation));
         if let Some([key, from, to]) = flat.flatten() {
             (part.key[0], part.values) = (key, [from, to]);
-            return take(part);
+            return on_part(part);
         }
         match exactly(event.value, notation) {
             Some(pair) => [part.key[0], part.values[0]] = pair,
@@ -134,7 +117,7 @@ pub(super) fn parts<'a>(
         let both = exactly(part.values[0], notation);
         part.values = both.ok_or_else(|| refuse("two values: the old one and the new one"))?;
     }
-    take(part)
+    on_part(part)
 }
 
 /// The `independent` key and the steps of a transaction; `None` if the operation is none. Some tests call their transactions
@@ -168,15 +151,19 @@ fn parts_of_transaction<'a>(
     key: &'a str,
     steps: Scanner<'a>,
     notation: Notation,
-    take: &mut Take<'a, '_>,
+    on_part: &mut OnPart<'a, '_>,
 ) -> Result<(), ParseError> {
     let mut before = None;
     for step in steps {
         let Some([f, inner, value]) = exactly(step, notation) else {
             return Err(unsupported(event, &format!("has the step {}", shown(step))));
         };
-        let function = Function::named(f)
-            .filter(|it| matches!(it, Function::Read | Function::Write | Function::Append));
+        let function = Function::named(f).filter(|function| {
+            matches!(
+                function,
+                Function::Read | Function::Write | Function::Append
+            )
+        });
         let function = function.ok_or_else(|| other_function(event, f))?;
         match (before.replace(function), function) {
             (None, _) | (Some(Function::Read), Function::Read) => {}
@@ -190,7 +177,7 @@ fn parts_of_transaction<'a>(
                 ));
             }
         }
-        take(Part {
+        on_part(Part {
             function,
             key: [key, inner],
             values: [value, ""],
@@ -218,7 +205,7 @@ fn unsupported(event: &Event, what: &str) -> ParseError {
 
 /// The beginning of a value, for a message.
 pub(super) fn shown(value: &str) -> String {
-    match start(value, 40) {
+    match prefix(value, 40) {
         "" => "nil".to_owned(),
         whole if whole == value => whole.to_owned(),
         first => [first, "…"].concat(),

@@ -1,4 +1,6 @@
-//! The pieces of a row: names, values, operations and bars.
+//! The `winnow` parsers for the notation of courses, as in `P1: W(x)a |--R(x)b--|`: names, values, operations and bars.
+//!
+//! A *bar* is drawn around an operation to show its duration. It has two *edges* and a *line* of dashes.
 
 use winnow::ascii::{Caseless, digit0, digit1};
 use winnow::combinator::{
@@ -18,11 +20,11 @@ pub(super) enum Verb {
     Cas,
 }
 
-/// An operation as it is written. It may have too many values or too few.
+/// An operation as it is written, which may have too many values or too few.
 pub(super) struct Call<'a> {
     pub(super) verb: Verb,
     pub(super) key: &'a str,
-    /// Those inside the brackets and the one after them.
+    /// The values inside the brackets and the one after them.
     pub(super) values: Vec<Json>,
     /// Whether a question mark stands for the answer.
     pub(super) is_open: bool,
@@ -33,8 +35,8 @@ const DASHES: [char; 6] = ['-', '–', '—', '−', '─', '━'];
 /// What begins and ends a bar.
 const EDGES: [char; 4] = ['|', '├', '┤', '│'];
 
-pub(super) fn is_space(next: char) -> bool {
-    text::confusables::is_blank(next)
+pub(super) fn is_space(c: char) -> bool {
+    text::confusables::is_blank(c)
 }
 
 fn spaces<'a>(input: &mut &'a str) -> Result<&'a str> {
@@ -42,10 +44,7 @@ fn spaces<'a>(input: &mut &'a str) -> Result<&'a str> {
 }
 
 fn word<'a>(input: &mut &'a str) -> Result<&'a str> {
-    take_while(1.., |next: char| {
-        next.is_alphanumeric() || "_′".contains(next)
-    })
-    .parse_next(input)
+    take_while(1.., |c: char| c.is_alphanumeric() || "_′".contains(c)).parse_next(input)
 }
 
 fn arrow<'a>(input: &mut &'a str) -> Result<&'a str> {
@@ -59,8 +58,8 @@ fn arrow<'a>(input: &mut &'a str) -> Result<&'a str> {
 
 /// What may stand between two operations.
 pub(super) fn gap<'a>(input: &mut &'a str) -> Result<&'a str> {
-    take_while(0.., |next| {
-        is_space(next) || DASHES.contains(&next) || ",;.>→".contains(next)
+    take_while(0.., |c| {
+        is_space(c) || DASHES.contains(&c) || ",;.>→".contains(c)
     })
     .parse_next(input)
 }
@@ -70,11 +69,9 @@ pub(super) fn end<'a>(input: &mut &'a str) -> Result<&'a str> {
     alt((eof, "#", "//")).parse_next(input)
 }
 
-/// The name of a session at the start of its row. It needs a colon, unless it is one word.
+/// The name of a session at the start of its row. The name needs a colon, unless it is one word.
 pub(super) fn session<'a>(input: &mut &'a str) -> Result<&'a str> {
-    let name = take_while(1.., |next: char| {
-        next.is_alphanumeric() || " _-.′'’".contains(next)
-    });
+    let name = take_while(1.., |c: char| c.is_alphanumeric() || " _-.′'’".contains(c));
     let with_colon = terminated(name.map(str::trim_end), (spaces, one_of([':', '：'])));
     let alone = terminated(word, one_of(is_space));
     preceded(spaces, alt((with_colon, alone))).parse_next(input)
@@ -91,7 +88,7 @@ pub(super) fn edge(input: &mut &str) -> Result<char> {
 
 /// The line of a bar, on either side of its operation.
 pub(super) fn line<'a>(input: &mut &'a str) -> Result<&'a str> {
-    take_while(0.., |next| is_space(next) || DASHES.contains(&next)).parse_next(input)
+    take_while(0.., |c| is_space(c) || DASHES.contains(&c)).parse_next(input)
 }
 
 fn quoted<'a>(input: &mut &'a str) -> Result<&'a str> {
@@ -101,11 +98,11 @@ fn quoted<'a>(input: &mut &'a str) -> Result<&'a str> {
 }
 
 /// The value that a word stands for.
-fn meant(word: &str) -> Json {
-    let small = word.to_lowercase();
-    match json::parse(&small) {
+fn word_value(word: &str) -> Json {
+    let lowercase = word.to_lowercase();
+    match json::parse(&lowercase) {
         Ok(scalar @ Json::Scalar(_)) => scalar,
-        _ if ["nil", "none", "⊥", "∅"].contains(&&*small) => Json::Scalar(Scalar::Null),
+        _ if ["nil", "none", "⊥", "∅"].contains(&&*lowercase) => Json::Scalar(Scalar::Null),
         _ => Json::Scalar(Scalar::Text(word.to_owned())),
     }
 }
@@ -113,11 +110,11 @@ fn meant(word: &str) -> Json {
 fn scalar(input: &mut &str) -> Result<Json> {
     let number = (opt('-'), digit1, opt(('.', digit1)), not(word)).take();
     let text = quoted.map(|text| Json::Scalar(Scalar::Text(text.to_owned())));
-    alt((text, alt((number, word, "⊥", "∅")).map(meant))).parse_next(input)
+    alt((text, alt((number, word, "⊥", "∅")).map(word_value))).parse_next(input)
 }
 
 fn value(input: &mut &str) -> Result<Json> {
-    let between = take_while(1.., |next| is_space(next) || next == ',');
+    let between = take_while(1.., |c| is_space(c) || c == ',');
     let list = delimited(
         ('[', spaces),
         separated(0.., scalar, between),
@@ -127,9 +124,7 @@ fn value(input: &mut &str) -> Result<Json> {
 }
 
 fn verb(input: &mut &str) -> Result<Verb> {
-    let name = take_while(1.., |next: char| {
-        next.is_ascii_alphabetic() || "_-&".contains(next)
-    });
+    let name = take_while(1.., |c: char| c.is_ascii_alphabetic() || "_-&".contains(c));
     let mut verb =
         name.verify_map(
             |name: &str| match &*name.to_lowercase().replace(['_', '-'], "") {
@@ -154,7 +149,7 @@ fn with_brackets<'a>(input: &mut &'a str) -> Result<(Verb, &'a str, Vec<Json>)> 
     Ok((verb, key, values.unwrap_or_default()))
 }
 
-/// The same of `Wx`. The key is one letter.
+/// The verb and the key of `Wx`, with no values. The key is one letter.
 fn without_brackets<'a>(input: &mut &'a str) -> Result<(Verb, &'a str, Vec<Json>)> {
     not((verb, not(word))).parse_next(input)?;
     let letters = (
@@ -180,11 +175,11 @@ pub(super) fn call<'a>(input: &mut &'a str) -> Result<Call<'a>> {
         .is_some();
     if !is_open {
         // After a space or an arrow, the next operation may begin.
-        let next = alt((with_brackets.void(), (word, ':').void()));
+        let c = alt((with_brackets.void(), (word, ':').void()));
         let has_all = values.len() > usize::from(verb == Verb::Cas);
         let apart = (
             alt((arrow, spaces)),
-            not(next),
+            not(c),
             not(without_brackets.verify(|_| has_all)),
         );
         values.extend(

@@ -1,4 +1,4 @@
-//! A history as courses write it: a row for each session.
+//! Reads a history in the notation of courses: a row for each session.
 //!
 //! ```text
 //! P1: W(x)a
@@ -12,7 +12,10 @@ use unicode_width::UnicodeWidthStr;
 use winnow::Parser;
 use winnow::combinator::{opt, peek};
 
-use super::{File, NOTHING, ParseError, RawAction, csv, error_at, is_comment, limit, start};
+use super::builder::{HistoryBuilder, RawAction};
+use super::error::{NOTHING, ParseError, check_limit, error_at};
+use super::record::parse_ok;
+use super::{csv, is_comment, prefix};
 use crate::json::{self, Json, Scalar, quoted};
 use grammar::{Call, Verb, is_space};
 
@@ -31,7 +34,7 @@ const HEAD_LINES: usize = 20;
 /// The distance between tab stops.
 const TAB: usize = 8;
 
-const OPERATION: &str = "an operation, such as W(x)1, R(x)1, append(x, a) or cas(x, 1, 2)";
+const EXPECTED_OPERATION: &str = "an operation, such as W(x)1, R(x)1, append(x, a) or cas(x, 1, 2)";
 
 /// An operation in its row.
 struct Placed<'a> {
@@ -45,7 +48,7 @@ struct Placed<'a> {
 }
 
 /// The lines that are not blank and no comments, each with its number.
-fn filled(text: &str) -> impl Iterator<Item = (usize, &str)> {
+fn content_lines(text: &str) -> impl Iterator<Item = (usize, &str)> {
     let lines = (1..).zip(text.split('\n').map(|line| line.trim_end_matches(is_space)));
     lines.filter(|(_, line)| !line.is_empty() && !is_comment(line.trim_start_matches(is_space)))
 }
@@ -53,13 +56,13 @@ fn filled(text: &str) -> impl Iterator<Item = (usize, &str)> {
 /// Whether one of the first lines begins like a row.
 pub(super) fn is_rows(text: &str) -> bool {
     let head = || {
-        filled(start(text, LINE_MAX))
+        content_lines(prefix(text, LINE_MAX))
             .take(HEAD_LINES)
             .map(|(_, line)| line)
     };
     let is_row = |mut line: &str| {
         grammar::session(&mut line).is_ok_and(|_| {
-            let is_bar = (
+            let mut bar = (
                 grammar::gap,
                 grammar::edge,
                 grammar::line.verify(|line: &str| line.contains('-')),
@@ -68,15 +71,13 @@ pub(super) fn is_rows(text: &str) -> bool {
                 .split_whitespace()
                 .next()
                 .is_some_and(|first| first.contains('('));
-            let is_call = (
+            let mut call = (
                 grammar::gap,
                 opt(grammar::edge),
                 grammar::line,
                 grammar::call,
             );
-            is_bracket || { is_bar }.parse_peek(line).is_ok() || { is_call }
-                .parse_peek(line)
-                .is_ok()
+            is_bracket || bar.parse_peek(line).is_ok() || call.parse_peek(line).is_ok()
         })
     };
     let is_json = head()
@@ -87,29 +88,30 @@ pub(super) fn is_rows(text: &str) -> bool {
 
 /// The texts of the operations, in the order of their numbers.
 pub(super) fn entries(text: &str) -> Vec<&str> {
-    let all = parse(text, &mut File::default()).unwrap_or_default();
+    let all = parse(text, &mut HistoryBuilder::default()).unwrap_or_default();
     all.iter().map(|placed| placed.text).collect()
 }
 
-/// Reads the rows into a file.
-pub(super) fn read(text: &str, file: &mut File) -> Result<(), ParseError> {
-    let all = parse(text, file)?;
+/// Reads the rows into the builder.
+pub(super) fn read(text: &str, builder: &mut HistoryBuilder) -> Result<(), ParseError> {
+    let all = parse(text, builder)?;
     let has_times = all.first().is_none_or(|first| first.bar.is_some());
-    if let Some(odd) = all.iter().find(|one| one.bar.is_some() != has_times) {
-        return Err(odd.error("bars around all operations, or around none"));
+    if let Some(mismatch) = all.iter().find(|placed| placed.bar.is_some() != has_times) {
+        return Err(mismatch.error("bars around all operations, or around none"));
     }
-    file.unused.form.is_untimed = !has_times;
-    // By session, how many operations it has so far.
+    builder.unused.form.is_untimed = !has_times;
+    // For each session, how many operations it has so far.
     let mut counts = Vec::new();
     for (number, mut placed) in (1..).zip(all) {
-        let session = file.sessions.place(placed.session.to_owned()) as usize;
+        let session = builder.sessions.id(placed.session.to_owned()) as usize;
         counts.resize(counts.len().max(session + 1), 0);
         counts[session] += 1;
-        let own = 3 * counts[session];
-        let (invoke, returns) = placed.bar.unwrap_or((own, Some(own + 2)));
+        // Without bars, times only have to keep the session's operations in order and apart.
+        let start = 3 * counts[session];
+        let (invoke, returns) = placed.bar.unwrap_or((start, Some(start + 2)));
         let time = |time: usize| json::parse(&time.to_string()).ok();
         let text = |text: &str| Json::Scalar(Scalar::Text(text.to_owned()));
-        let returns = returns.filter(|_| !placed.call.is_open);
+        let returns = if placed.call.is_open { None } else { returns };
         let mut fields = placed
             .fields(returns.is_some())
             .map_err(|allowed| placed.error(allowed))?;
@@ -124,28 +126,30 @@ pub(super) fn read(text: &str, file: &mut File) -> Result<(), ParseError> {
             ));
         }
         let fields = fields.into_iter().map(|(name, json)| (name.into(), json));
-        file.unused
+        builder
+            .unused
             .form
             .written
             .push((placed.line, format!("{}: {}", placed.session, placed.text)));
-        file.operation(number, fields.collect())
+        builder
+            .add_operation(number, fields.collect())
             .map_err(|error| ParseError {
                 line: Some(placed.line),
                 field: format!("column {}, {}", placed.column, error.field),
                 ..error
             })?;
     }
-    begin_with_zero(file);
+    begin_with_zero(builder);
     Ok(())
 }
 
-/// Reads the initial values into the file, and returns the operations.
-fn parse<'a>(text: &'a str, file: &mut File) -> Result<Vec<Placed<'a>>, ParseError> {
+/// Reads the initial values into the builder, and returns the operations.
+fn parse<'a>(text: &'a str, builder: &mut HistoryBuilder) -> Result<Vec<Placed<'a>>, ParseError> {
     let mut all = Vec::new();
-    // Of each row with bars, what stands before its last edge.
+    // Of each row with bars, the text before its last edge.
     let mut drawn = Vec::new();
-    for (number, line) in filled(text) {
-        limit(
+    for (number, line) in content_lines(text) {
+        check_limit(
             Some(number),
             "the line",
             line.chars().count(),
@@ -161,13 +165,13 @@ fn parse<'a>(text: &'a str, file: &mut File) -> Result<Vec<Placed<'a>>, ParseErr
                 keys.iter()
                     .map(|key| ((*key).to_owned().into(), value.clone()))
             });
-            file.header(
+            builder.add_header(
                 number,
                 vec![("initial".into(), Json::Object(each.collect()))],
             )?;
         } else {
-            Row::of(number, line).read(&mut all)?;
-            limit(
+            Row::new(number, line).read(&mut all)?;
+            check_limit(
                 Some(number),
                 "the file",
                 all.len(),
@@ -178,14 +182,14 @@ fn parse<'a>(text: &'a str, file: &mut File) -> Result<Vec<Placed<'a>>, ParseErr
         }
     }
     let differ_in =
-        |count: fn(&str) -> usize| drawn.windows(2).any(|two| count(two[0]) != count(two[1]));
+        |count: fn(&str) -> usize| drawn.array_windows().any(|[a, b]| count(a) != count(b));
     if differ_in(|row| row.width().saturating_sub(row.chars().count())) {
-        file.doubts.push(
+        builder.doubts.push(
             "Wide characters move some bars. Here each takes two columns, as in a terminal. If your editor shows it otherwise, use narrow ones.".to_owned()
         );
     }
     if differ_in(|row| row.matches('\t').count()) {
-        file.doubts.push(format!(
+        builder.doubts.push(format!(
             "Tabs move some bars. Here a tab goes on to the next multiple of {TAB} columns. If your editor shows it otherwise, use spaces."
         ));
     }
@@ -204,7 +208,7 @@ struct Row<'a> {
 }
 
 impl<'a> Row<'a> {
-    fn of(number: usize, line: &'a str) -> Self {
+    fn new(number: usize, line: &'a str) -> Self {
         Row {
             number,
             rest: line,
@@ -215,33 +219,35 @@ impl<'a> Row<'a> {
     }
 
     fn read(mut self, all: &mut Vec<Placed<'a>>) -> Result<(), ParseError> {
-        let name = self.take(grammar::session);
+        let name = self.accept(grammar::session);
         let mut session = name.ok_or_else(|| {
             self.error("a row such as P1: W(x)1 R(x)1, or first values such as x = 0")
         })?;
         // The end of a bar may be the beginning of the next one.
         let mut shared = None;
         loop {
-            self.take(grammar::gap);
-            if self.take(grammar::end).is_some() {
+            self.accept(grammar::gap);
+            if self.accept(grammar::end).is_some() {
                 return Ok(());
             }
-            if let Some(next) = self.take(grammar::next_session) {
+            if let Some(next) = self.accept(grammar::next_session) {
                 (session, shared) = (next, None);
                 continue;
             }
             let begins = self.edge().or(shared);
-            self.take(grammar::line);
+            self.accept(grammar::line);
             let column = self.column();
             let (call, text) = self
-                .take(grammar::call.with_taken())
-                .ok_or_else(|| self.error(OPERATION))?;
+                .accept(grammar::call.with_taken())
+                .ok_or_else(|| self.error(EXPECTED_OPERATION))?;
             let bar = begins
                 .map(|begins| self.bar_end().map(|ends| (begins, ends)))
                 .transpose()?;
-            shared = bar
-                .and_then(|(_, ends)| ends)
-                .filter(|_| !self.rest.starts_with(is_space));
+            shared = if self.rest.starts_with(is_space) {
+                None
+            } else {
+                bar.and_then(|(_, ends)| ends)
+            };
             all.push(Placed {
                 session,
                 call,
@@ -255,9 +261,9 @@ impl<'a> Row<'a> {
 
     /// Where a bar ends; `None` if it goes on to the end of the row.
     fn bar_end(&mut self) -> Result<Option<usize>, ParseError> {
-        self.take(grammar::line);
+        self.accept(grammar::line);
         let ends = self.edge();
-        if ends.is_some() || self.take(peek((grammar::gap, grammar::end))).is_some() {
+        if ends.is_some() || self.accept(peek((grammar::gap, grammar::end))).is_some() {
             Ok(ends)
         } else {
             Err(self.error("a | at the end of the bar"))
@@ -267,10 +273,10 @@ impl<'a> Row<'a> {
     /// Takes the edge of a bar, and returns how far to the right it is.
     fn edge(&mut self) -> Option<usize> {
         self.column();
-        self.take(grammar::edge).map(|_| self.width)
+        self.accept(grammar::edge).map(|_| self.width)
     }
 
-    fn take<T>(
+    fn accept<T>(
         &mut self,
         parser: impl Parser<&'a str, T, winnow::error::ContextError>,
     ) -> Option<T> {
@@ -281,8 +287,8 @@ impl<'a> Row<'a> {
     fn column(&mut self) -> usize {
         let passed = &self.counted[..self.counted.len() - self.rest.len()];
         self.characters += passed.chars().count();
-        for (place, piece) in passed.split('\t').enumerate() {
-            if place > 0 {
+        for (index, piece) in passed.split('\t').enumerate() {
+            if index > 0 {
                 self.width += TAB - self.width % TAB;
             }
             self.width += piece.width();
@@ -318,7 +324,7 @@ impl Placed<'_> {
         )
     }
 
-    /// The fields that say what it did, or what is allowed instead.
+    /// The fields that say what the operation did, or what is allowed instead.
     fn fields(&mut self, is_known: bool) -> Result<Vec<(&'static str, Json)>, &'static str> {
         let (op, names, allowed): (_, &[_], _) = match self.call.verb {
             Verb::Read if !is_known && self.call.values.is_empty() => ("read", &[], ""),
@@ -348,50 +354,54 @@ impl Placed<'_> {
                 Some(false)
             }
             Some(Json::Scalar(Scalar::Number(_))) if self.call.verb != Verb::Cas => None,
-            Some(answer) => super::yes_or_no(&answer),
+            Some(answer) => parse_ok(&answer),
         };
-        let is_ok = is_ok
-            .filter(|_| fields.len() == names.len() && values.len() == 0)
-            .ok_or(allowed)?;
+        if fields.len() != names.len() || values.len() != 0 {
+            return Err(allowed);
+        }
+        let is_ok = is_ok.ok_or(allowed)?;
         fields.extend(
             [
                 ("op", Scalar::Text(op.to_owned())),
                 ("ok", Scalar::Bool(is_ok)),
             ]
-            .map(|(name, it)| (name, Json::Scalar(it))),
+            .map(|(name, scalar)| (name, Json::Scalar(scalar))),
         );
         Ok(fields)
     }
 }
 
-/// Most courses let a key begin with 0 and do not say so. It does here if somebody finds a 0 that nobody wrote, and nobody
+/// Most courses let a key begin with 0 and do not say so. Here a key does if somebody finds a 0 that nobody wrote, and nobody
 /// finds NIL.
-fn begin_with_zero(file: &mut File) {
+fn begin_with_zero(builder: &mut HistoryBuilder) {
     let Ok(Json::Scalar(zero)) = json::parse("0") else {
         return;
     };
-    // By key, whether 0 was found, and whether anything speaks against it.
-    let mut keys = vec![(false, false); file.keys.len()];
-    for (key, _) in &file.initial {
+    // For each key, whether 0 was found, and whether anything speaks against it.
+    let mut keys = vec![(false, false); builder.keys.len()];
+    for (key, _) in &builder.initial {
         keys[*key as usize].1 = true;
     }
-    for operation in &file.operations {
+    for operation in &builder.operations {
         let (found, wrote) = match operation.action {
             RawAction::Read(found) => (Some(found), None),
             RawAction::Write(wrote) => (None, Some(wrote)),
             RawAction::Swap(found, wrote) => (Some(found), Some(wrote)),
             RawAction::NoSwap(_) => (None, None),
         };
-        let is = |place: Option<usize>, value: &Scalar| {
-            place.is_some_and(|it| file.values[it] == *value)
+        let is = |index: Option<usize>, value: &Scalar| {
+            index.is_some_and(|index| builder.values[index] == *value)
         };
-        let (is_found, is_other) = &mut keys[operation.key as usize];
+        let (is_found, is_ruled_out) = &mut keys[operation.key as usize];
         *is_found |= is(found, &zero);
-        *is_other |= is(wrote, &zero) || is(found, &Scalar::Null);
+        *is_ruled_out |= is(wrote, &zero) || is(found, &Scalar::Null);
     }
-    let zero = file.value(zero);
-    for (key, _) in (0..).zip(keys).filter(|(_, it)| *it == (true, false)) {
-        file.initial.push((key, zero));
-        file.unused.form.begins_with_zero = true;
+    let zero = builder.push_value(zero);
+    for (key, _) in (0..)
+        .zip(keys)
+        .filter(|&(_, (is_found, is_ruled_out))| is_found && !is_ruled_out)
+    {
+        builder.initial.push((key, zero));
+        builder.unused.form.begins_with_zero = true;
     }
 }

@@ -3,7 +3,7 @@ use std::assert_matches;
 use test_support::{exceeds, try_all};
 
 use super::*;
-use crate::{Budget, Verdict, judge};
+use crate::{Action, Budget, Operation, Scalar, ValueId, Verdict, judge};
 
 mod foreign;
 mod guesses;

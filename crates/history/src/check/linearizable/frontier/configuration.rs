@@ -1,18 +1,20 @@
-//! The states that a register may be in at a moment, and which of them can do more.
+//! The configurations of the [frontier sweep](super): states that a register may be in, and how to prune a set of them.
+//!
+//! Each pending operation occupies a numbered *slot*. One configuration *dominates* another if it can do all that the other can.
 
 use crate::Steps;
-use crate::check::linearizable::frontier::Does;
+use crate::check::linearizable::frontier::Effect;
 use crate::check::linearizable::frontier::trail::Trail;
 
 /// A state that the register may be in.
 #[derive(Clone)]
 pub(super) struct Configuration {
     pub(super) value: u32,
-    /// When the last write was put in order. Writes that were invoked before that may count as overwritten.
-    pub(super) covered: u32,
-    /// The pending operations that are already in order: a bit for each slot.
+    /// When the last write was linearized. Writes that were invoked before that may count as overwritten.
+    pub(super) last_write_at: u32,
+    /// The pending operations that are already linearized: a bit for each slot.
     pub(super) done: Vec<u64>,
-    /// How many operations of each class of unknown outcome were used.
+    /// Pairs of a class of operations of unknown outcome and how many of them were used, sorted by class.
     pub(super) used: Vec<(u32, u32)>,
     pub(super) trail: Trail,
 }
@@ -37,16 +39,16 @@ impl Kinds {
         })
     }
 
-    pub(super) fn put(&mut self, slot: usize, does: Does) {
+    pub(super) fn put(&mut self, slot: usize, effect: Effect) {
         if slot / 64 == self.writes.len() {
             for kind in [&mut self.writes, &mut self.reads, &mut self.swaps] {
                 kind.push(0);
             }
         }
-        let kind = match does {
-            Does::Write(_) => &mut self.writes,
-            Does::Read(_) | Does::NoSwap(_) => &mut self.reads,
-            Does::Swap(..) => &mut self.swaps,
+        let kind = match effect {
+            Effect::Write(_) => &mut self.writes,
+            Effect::Read(_) | Effect::NoSwap(_) => &mut self.reads,
+            Effect::Swap(..) => &mut self.swaps,
         };
         kind[slot / 64] |= 1 << (slot % 64);
     }
@@ -73,63 +75,64 @@ impl Configuration {
 
     /// How many operations of a class were used.
     pub(super) fn used(&self, class: usize) -> u32 {
-        let place = self
+        let index = self
             .used
             .partition_point(|(other, _)| (*other as usize) < class);
         let found = self
             .used
-            .get(place)
+            .get(index)
             .filter(|(other, _)| *other as usize == class);
         found.map_or(0, |(_, used)| *used)
     }
 
     pub(super) fn use_one(&mut self, class: usize) {
-        let place = self
+        let index = self
             .used
             .partition_point(|(other, _)| (*other as usize) < class);
-        match self.used.get_mut(place) {
+        match self.used.get_mut(index) {
             Some((other, used)) if *other as usize == class => *used += 1,
-            _ => self.used.insert(place, (class as u32, 1)),
+            _ => self.used.insert(index, (class as u32, 1)),
         }
     }
 
     /// Whether everything that is possible from the other configuration is also possible from this one.
-    pub(super) fn stands_for(&self, other: &Configuration, kinds: &Kinds) -> bool {
+    pub(super) fn dominates(&self, other: &Configuration, kinds: &Kinds) -> bool {
         self.value == other.value
-            && self.covered >= other.covered
+            && self.last_write_at >= other.last_write_at
             && (0..self.done.len()).all(|word| {
-                let (one, other) = (self.done[word], other.done[word]);
-                one & !other & kinds.writes[word] == 0
-                    && other & !one & kinds.reads[word] == 0
-                    && (one ^ other) & kinds.swaps[word] == 0
+                // Fewer linearized writes and more linearized reads leave more options. The swaps must match.
+                let (ours, theirs) = (self.done[word], other.done[word]);
+                ours & !theirs & kinds.writes[word] == 0
+                    && theirs & !ours & kinds.reads[word] == 0
+                    && (ours ^ theirs) & kinds.swaps[word] == 0
             })
             && (self.used.iter()).all(|(class, used)| *used <= other.used(*class as usize))
     }
 
     /// The sort key: first the value, then how much is likely to be possible from here, the most first.
-    pub(super) fn order(&self, kinds: &Kinds) -> (u32, (u32, i64, u32, u32)) {
-        let bits = |of: &[u64]| -> u32 {
-            let words = self.done.iter().zip(of);
+    pub(super) fn sort_key(&self, kinds: &Kinds) -> (u32, (u32, i64, u32, u32)) {
+        let count_done = |mask: &[u64]| -> u32 {
+            let words = self.done.iter().zip(mask);
             words.map(|(done, kind)| (done & kind).count_ones()).sum()
         };
         let unknown = self.used.iter().map(|(_, used)| used).sum();
-        let freedom = i64::from(bits(&kinds.writes)) - i64::from(bits(&kinds.swaps));
-        let reads = u32::MAX - bits(&kinds.reads);
+        let freedom = i64::from(count_done(&kinds.writes)) - i64::from(count_done(&kinds.swaps));
+        let reads = u32::MAX - count_done(&kinds.reads);
         (
             self.value,
-            (unknown, freedom, reads, u32::MAX - self.covered),
+            (unknown, freedom, reads, u32::MAX - self.last_write_at),
         )
     }
 }
 
-/// Keeps `count` configurations. They come sorted by value, and the likeliest of each value first. It keeps the first
+/// Keeps `count` configurations. `kept` is sorted by value, and the likeliest of each value first. Keeps the first
 /// of each value, then the second of each, and so on, because it is not known which value will be needed.
 pub(super) fn keep_likeliest(kept: &mut Vec<Configuration>, kinds: &Kinds, count: usize) {
     let mut ranked = Vec::new();
     let mut rank = 0;
     let mut last = None;
     for configuration in kept.drain(..) {
-        let (value, likely) = configuration.order(kinds);
+        let (value, likely) = configuration.sort_key(kinds);
         rank = if last == Some(value) { rank + 1 } else { 0 };
         last = Some(value);
         ranked.push((rank, likely, configuration));
@@ -142,28 +145,28 @@ pub(super) fn keep_likeliest(kept: &mut Vec<Configuration>, kinds: &Kinds, count
 /// Merges configurations with the same value and the same swaps into one that can do what any of them can.
 pub(super) fn merge(kept: &mut Vec<Configuration>, kinds: &Kinds) {
     let mut merged: Vec<Configuration> = Vec::new();
-    for one in kept.drain(..) {
+    for candidate in kept.drain(..) {
         let is_alike = |other: &&mut Configuration| {
-            let words = 0..one.done.len();
-            other.value == one.value
+            let words = 0..candidate.done.len();
+            other.value == candidate.value
                 && words
                     .into_iter()
-                    .all(|word| (one.done[word] ^ other.done[word]) & kinds.swaps[word] == 0)
+                    .all(|word| (candidate.done[word] ^ other.done[word]) & kinds.swaps[word] == 0)
         };
         let Some(into) = merged.iter_mut().find(is_alike) else {
-            merged.push(one);
+            merged.push(candidate);
             continue;
         };
-        into.covered = into.covered.max(one.covered);
-        for word in 0..one.done.len() {
+        into.last_write_at = into.last_write_at.max(candidate.last_write_at);
+        for word in 0..candidate.done.len() {
             let (both, either) = (
-                into.done[word] & one.done[word],
-                into.done[word] | one.done[word],
+                into.done[word] & candidate.done[word],
+                into.done[word] | candidate.done[word],
             );
             into.done[word] = both & kinds.writes[word] | either & !kinds.writes[word];
         }
         into.used = (into.used.iter())
-            .map(|(class, used)| (*class, one.used(*class as usize).min(*used)))
+            .map(|(class, used)| (*class, candidate.used(*class as usize).min(*used)))
             .filter(|(_, used)| *used > 0)
             .collect();
     }
@@ -172,29 +175,34 @@ pub(super) fn merge(kept: &mut Vec<Configuration>, kinds: &Kinds) {
 
 /// The configurations that the search has reached on the way to one operation's return, by value.
 #[derive(Default)]
-pub(super) struct Seen {
+pub(super) struct Visited {
     by_value: Vec<(u32, Vec<Configuration>)>,
 }
 
-impl Seen {
-    /// Whether none of them stands for this one. If so, this one is added.
-    pub(super) fn is_new(&mut self, one: &Configuration, kinds: &Kinds, steps: &mut Steps) -> bool {
-        let place = self
+impl Visited {
+    /// Whether no configuration so far dominates `candidate`. If so, `candidate` is added.
+    pub(super) fn is_new(
+        &mut self,
+        candidate: &Configuration,
+        kinds: &Kinds,
+        steps: &mut Steps,
+    ) -> bool {
+        let index = self
             .by_value
-            .partition_point(|(value, _)| *value < one.value);
+            .partition_point(|(value, _)| *value < candidate.value);
         if self
             .by_value
-            .get(place)
-            .is_none_or(|(value, _)| *value != one.value)
+            .get(index)
+            .is_none_or(|(value, _)| *value != candidate.value)
         {
-            self.by_value.insert(place, (one.value, Vec::new()));
+            self.by_value.insert(index, (candidate.value, Vec::new()));
         }
-        let alike = &mut self.by_value[place].1;
-        steps.take(alike.len() as u64);
-        if alike.iter().any(|other| other.stands_for(one, kinds)) {
+        let alike = &mut self.by_value[index].1;
+        steps.spend(alike.len() as u64);
+        if alike.iter().any(|other| other.dominates(candidate, kinds)) {
             return false;
         }
-        alike.push(one.clone());
+        alike.push(candidate.clone());
         true
     }
 }

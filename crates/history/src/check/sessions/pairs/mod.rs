@@ -1,17 +1,17 @@
-//! Session guarantees on all keys together, and by the times of one primary.
+//! Checks session guarantees across keys, and by the times of the writes if one primary took them all.
 //!
-//! A guarantee asks for pairs of versions of a key: the first must not be newer than the second. Monotonic writes and
-//! writes follow reads also ask for pairs across sessions. If a session has seen a write, it must see what the writer had
+//! A guarantee requires *pairs* of versions of a key in which the first is not newer than the second. Monotonic writes and
+//! writes follow reads also require pairs across sessions. If a session has seen a write, it must see what the writer had
 //! written, or read, of other keys before.
 //!
-//! Most pairs are settled by what is known about their places ([`Versions`]). The others become edges of a graph. If that has a
-//! circle, no order keeps the guarantee.
+//! Most pairs are settled by what is known about the versions' positions in their key's order ([`Versions`]). The others become
+//! edges of a graph. If that has a cycle, no order keeps the guarantee.
 
 use std::ops::Range;
 
-use crate::check::sessions::circles::Graph;
+use crate::check::sessions::cycles::Graph;
 use crate::check::sessions::spans::{Choice, Versions};
-use crate::check::sessions::{Guarantee, fewest};
+use crate::check::sessions::{Guarantee, shrink_proof};
 use crate::proof::evidence;
 use crate::{History, KeyId, Operation, SessionId, Steps};
 
@@ -21,20 +21,20 @@ mod tests;
 /// What an edge costs, in steps. This limits their memory.
 const EDGE_STEPS: u64 = 100;
 
-/// What the pairs of one kind say, if none of them is in the wrong order.
+/// The status of the pairs of one kind, if none of them is in the wrong order.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Pairs {
     /// There are none.
     #[default]
     Untested,
     Kept,
-    /// It depends on an order that nobody knows.
+    /// The answer depends on an order that nobody knows.
     Open,
 }
 
-/// The pairs within a session, and those across sessions and keys.
+/// The result if no violation is proven: the status of the pairs within a session, and of those across sessions and keys.
 #[derive(Clone, Copy, Debug, Default)]
-pub(super) struct Unbroken {
+pub(super) struct Statuses {
     pub(super) within: Pairs,
     pub(super) across: Pairs,
 }
@@ -45,88 +45,90 @@ pub(super) fn judge(
     guarantee: Guarantee,
     has_one_primary: bool,
     steps: &mut Steps,
-) -> Result<Unbroken, Vec<u32>> {
-    if let Some(unbroken) = refute(history, guarantee, has_one_primary, steps)? {
-        return Ok(unbroken);
+) -> Result<Statuses, Vec<u32>> {
+    if let Some(statuses) = refute(history, guarantee, has_one_primary, steps)? {
+        return Ok(statuses);
     }
-    let guessed = Versions::of(
+    let guessed = Versions::new(
         history,
         &history.operations,
         has_one_primary,
         Choice::Likeliest,
     );
-    let judged = Judge::of(&guessed, guarantee).judge(steps);
-    Ok(judged.unwrap_or_else(|broken| broken.as_guess))
+    let judged = Judge::new(&guessed, guarantee).judge(steps);
+    Ok(judged.unwrap_or_else(|violation| violation.as_guess))
 }
 
-/// The same, but it does not guess which versions were seen: a guess can't prove a fault. `None` if a guess may settle more pairs.
+/// Like [`judge`], but does not guess which versions were seen: a guess can't prove a fault. `None` if a guess may settle more
+/// pairs.
 pub(super) fn refute(
     history: &History,
     guarantee: Guarantee,
     has_one_primary: bool,
     steps: &mut Steps,
-) -> Result<Option<Unbroken>, Vec<u32>> {
+) -> Result<Option<Statuses>, Vec<u32>> {
     let operations = &history.operations;
-    let versions = Versions::of(history, operations, has_one_primary, Choice::LeaveOpen);
-    match Judge::of(&versions, guarantee).judge(steps) {
-        Ok(unbroken) => Ok((!versions.has_choices).then_some(unbroken)),
-        Err(broken) => {
-            let few = fewest(operations, broken.places, &mut |some| {
-                let versions = Versions::of(history, some, has_one_primary, Choice::LeaveOpen);
+    let versions = Versions::new(history, operations, has_one_primary, Choice::LeaveOpen);
+    match Judge::new(&versions, guarantee).judge(steps) {
+        Ok(statuses) => Ok((!versions.has_choices).then_some(statuses)),
+        Err(violation) => {
+            let minimal = shrink_proof(operations, violation.indices, &mut |subset| {
+                let versions = Versions::new(history, subset, has_one_primary, Choice::LeaveOpen);
                 let mut steps = Steps::new(evidence::STEPS);
-                Judge::of(&versions, guarantee).judge(&mut steps).is_err()
+                Judge::new(&versions, guarantee).judge(&mut steps).is_err()
             });
-            Err(evidence::lines(&few))
+            Err(evidence::lines(&minimal))
         }
     }
 }
 
 /// Whether a session read one key after it had seen a write to another, and the guarantee says something about that.
 pub(super) fn is_tested_across(history: &History, guarantee: Guarantee, steps: &mut Steps) -> bool {
-    let versions = Versions::of(history, &history.operations, false, Choice::Likeliest);
-    let mut judge = Judge::of(&versions, guarantee);
+    let versions = Versions::new(history, &history.operations, false, Choice::Likeliest);
+    let mut judge = Judge::new(&versions, guarantee);
+    // The callback fails at the first pair, so an error means that there is one.
     let stop = &mut |_: &mut Judge, _, _: &mut Steps| Err(Vec::new());
     judge.across(steps, stop).is_err()
 }
 
 /// No order keeps the guarantee.
-struct Broken {
-    /// The operations that show it.
-    places: Vec<usize>,
+struct Violation {
+    /// The indices of the operations that prove the violation.
+    indices: Vec<usize>,
     /// What is known if it was only guessed which versions they saw.
-    as_guess: Unbroken,
+    as_guess: Statuses,
 }
 
-/// A version that a session knew. It stands for all that the session knew of that key by then.
+/// A version that a session knew. The entry also sums up all that the session knew of that key by then.
 #[derive(Clone, Copy)]
 struct Known {
     session: SessionId,
     key: KeyId,
-    /// When it learnt about the version, and by which operation.
+    /// When the session learnt about the version, and by which operation.
     since: (u32, usize),
     version: Option<usize>,
-    /// Whether all versions up to this one are known.
-    is_whole: bool,
-    /// Of these: the one whose earliest place is the latest, and the operation that showed it to the session.
+    /// Whether the source of each version up to this one is identified.
+    is_complete: bool,
+    /// Of those versions, the one whose earliest position is the latest, and the operation that showed it to the session.
     newest: Option<(usize, usize)>,
-    /// Of these: the two different ones whose latest places are the latest.
+    /// Of those versions, the two whose latest positions are the latest.
     latest: [Option<usize>; 2],
-    /// Its node in the graph, once an edge needs it.
+    /// The entry's node in the graph, once an edge needs it.
     node: Option<usize>,
 }
 
 /// What a session knew must not be newer than a version.
 #[derive(Clone, Copy)]
 struct Pair {
-    /// A place in [`Judge::known`].
+    /// An index in [`Judge::known`].
     known: usize,
     version: Option<usize>,
-    /// The operations that ask for it.
-    by: [usize; 3],
+    /// The operations that require this pair.
+    required_by: [usize; 3],
 }
 
-/// Does something with a pair. The error has operations that show that the guarantee is broken.
-type Ask<'a, 'b> = dyn FnMut(&mut Judge<'b>, Pair, &mut Steps) -> Result<(), Vec<usize>> + 'a;
+/// A callback that checks a pair. The error has operations that show that the guarantee is broken.
+type CheckPair<'a, 'b> = dyn FnMut(&mut Judge<'b>, Pair, &mut Steps) -> Result<(), Vec<usize>> + 'a;
 
 struct Judge<'a> {
     versions: &'a Versions<'a>,
@@ -138,112 +140,140 @@ struct Judge<'a> {
     /// The times in that list. A search among them reads far less memory.
     since: Vec<(u32, u32)>,
     graph: Graph,
-    /// The operations that require an edge. The edge has their place in this list.
+    /// The operations that require an edge. The edge has their index in this list.
     reasons: Vec<[usize; 3]>,
-    unbroken: Unbroken,
+    statuses: Statuses,
 }
 
 impl<'a> Judge<'a> {
-    fn of(versions: &'a Versions<'a>, guarantee: Guarantee) -> Self {
-        let known = known(versions, guarantee.is_of_own());
-        let of = |it: &Known| (it.session, it.key);
+    fn new(versions: &'a Versions<'a>, guarantee: Guarantee) -> Self {
+        let known = collect_known(versions, guarantee.starts_from_write());
+        let group = |entry: &Known| (entry.session, entry.key);
         let mut end = 0;
-        let ranges = known.chunk_by(|one, next| of(one) == of(next)).map(|same| {
+        let ranges = known.chunk_by(|a, b| group(a) == group(b)).map(|same| {
             end += same.len();
-            (of(&same[0]), end - same.len()..end)
+            (group(&same[0]), end - same.len()..end)
         });
         Judge {
             versions,
             guarantee,
             ranges: ranges.collect(),
-            since: Vec::from_iter(known.iter().map(|it| (it.since.0, it.since.1 as u32))),
+            since: Vec::from_iter(
+                known
+                    .iter()
+                    .map(|entry| (entry.since.0, entry.since.1 as u32)),
+            ),
             known,
             graph: Graph::new(versions.spans.len()),
             reasons: Vec::new(),
-            unbroken: Unbroken::default(),
+            statuses: Statuses::default(),
         }
     }
 
-    fn judge(mut self, steps: &mut Steps) -> Result<Unbroken, Broken> {
+    fn judge(mut self, steps: &mut Steps) -> Result<Statuses, Violation> {
         let within = self.within(steps);
         if within.is_err() {
-            self.unbroken.within = Pairs::Open;
+            self.statuses.within = Pairs::Open;
         }
         // The pairs across keys are looked at in any case, to find out whether there are any.
-        let across = if self.guarantee.asks_writes() {
+        let across = if self.guarantee.ends_with_write() {
             self.across(steps, &mut |judge, pair, steps| {
-                let pairs = judge.ask(pair, steps);
+                let pairs = judge.check_pair(pair, steps);
                 let found = *pairs.as_ref().unwrap_or(&Pairs::Open);
-                judge.unbroken.across = judge.unbroken.across.max(found);
+                judge.statuses.across = judge.statuses.across.max(found);
                 pairs.map(drop)
             })
         } else {
             Ok(())
         };
-        let circle = within.and(across).and_then(|()| self.circle(steps));
-        circle.map(|()| self.unbroken).map_err(|places| Broken {
-            places,
-            as_guess: self.unbroken,
+        let cycle = within.and(across).and_then(|()| self.cycle(steps));
+        cycle.map(|()| self.statuses).map_err(|indices| Violation {
+            indices,
+            as_guess: self.statuses,
         })
     }
 
-    /// Asks for the pairs of each session with itself.
+    /// Checks the pairs of each session with itself.
     fn within(&mut self, steps: &mut Steps) -> Result<(), Vec<usize>> {
         let versions = self.versions;
-        for (place, one) in versions.operations.iter().enumerate() {
-            let version = match self.guarantee.asks_writes() {
-                true if one.wrote().is_some() => Some(place),
-                false if one.saw().is_some() => versions.seen[place],
-                _ => continue,
-            };
-            let Some(known) = self.known_before(place, one.key) else {
+        for (index, op) in versions.operations.iter().enumerate() {
+            let is_about_writes = self.guarantee.ends_with_write();
+            let version = if is_about_writes && op.wrote().is_some() {
+                Some(index)
+            } else if !is_about_writes && op.saw().is_some() {
+                versions.seen[index]
+            } else {
                 continue;
             };
-            let by = [place; 3];
-            let pairs = match self.guarantee.asks_writes() {
-                // A primary installs a write after everything that the session knew.
-                true if versions.is_timed[one.key.0 as usize] => Pairs::Kept,
-                // It may not have happened.
-                true if one.ends.is_none() => Pairs::Open,
-                _ => self.ask(Pair { known, version, by }, steps)?,
+            let Some(known) = self.known_before(index, op.key) else {
+                continue;
             };
-            self.unbroken.within = self.unbroken.within.max(pairs);
+            let required_by = [index; 3];
+            let pairs = if is_about_writes && versions.is_timed[op.key.0 as usize] {
+                // A primary installs a write after everything that the session knew.
+                Pairs::Kept
+            } else if is_about_writes && op.ends.is_none() {
+                // The write may not have happened.
+                Pairs::Open
+            } else {
+                self.check_pair(
+                    Pair {
+                        known,
+                        version,
+                        required_by,
+                    },
+                    steps,
+                )?
+            };
+            self.statuses.within = self.statuses.within.max(pairs);
         }
         Ok(())
     }
 
-    /// Asks, for each read, about the last write to another key that its session has seen from each writer.
-    fn across(&mut self, steps: &mut Steps, ask: &mut Ask<'_, 'a>) -> Result<(), Vec<usize>> {
+    /// Checks, for each read, the last write to another key that its session has seen from each writer.
+    fn across(
+        &mut self,
+        steps: &mut Steps,
+        check_pair: &mut CheckPair<'_, 'a>,
+    ) -> Result<(), Vec<usize>> {
         let versions = self.versions;
         let operations = versions.operations;
-        let reads = (0..operations.len()).filter(|place| operations[*place].saw().is_some());
+        let reads = (0..operations.len()).filter(|index| operations[*index].saw().is_some());
         let mut reads: Vec<usize> = reads.collect();
-        let session = |place: &usize| operations[*place].session;
+        let session = |index: &usize| operations[*index].session;
         reads.sort_by_cached_key(session);
-        for reads in reads.chunk_by(|one, next| session(one) == session(next)) {
+        for reads in reads.chunk_by(|a, b| session(a) == session(b)) {
             let mut ended = reads.to_vec();
-            ended.sort_by_key(|place| operations[*place].ends);
+            ended.sort_by_key(|index| operations[*index].ends);
             let mut ended = ended.into_iter().peekable();
             let mut writers = Writers::default();
             let is_one_step =
-                |a: &usize, b: &usize| operations[*a].is_one_step_with(&operations[*b]);
+                |a: &usize, b: &usize| operations[*a].is_same_transaction(&operations[*b]);
             for step in reads.chunk_by(is_one_step) {
                 let now = (Some(operations[step[0]].begins), step[0]);
-                let is_over = |place: &usize| (operations[*place].ends, *place) < now;
+                let is_over = |index: &usize| (operations[*index].ends, *index) < now;
                 while let Some(read) = ended.next_if(is_over) {
                     writers.learn(versions, read);
                 }
                 step.iter().for_each(|read| writers.learn(versions, *read));
                 for read in step {
-                    if !steps.take(1 + 8 * writers.0.len() as u64) {
-                        self.unbroken.across = Pairs::Open;
+                    if !steps.spend(1 + 8 * writers.0.len() as u64) {
+                        self.statuses.across = Pairs::Open;
                         return Ok(());
                     }
                     let (key, version) = (operations[*read].key, versions.seen[*read]);
-                    for (write, seen_by) in writers.beside(operations, key) {
+                    for (write, seen_by) in writers.on_other_keys(operations, key) {
                         if let Some(known) = self.known_before(write, key) {
-                            let by = [write, seen_by, *read];
-                            ask(self, Pair { known, version, by }, steps)?;
+                            let required_by = [write, seen_by, *read];
+                            check_pair(
+                                self,
+                                Pair {
+                                    known,
+                                    version,
+                                    required_by,
+                                },
+                                steps,
+                            )?;
                         }
                     }
                 }
@@ -253,46 +283,49 @@ impl<'a> Judge<'a> {
     }
 
     /// What the session of an operation knew of a key when it began that operation.
-    fn known_before(&self, place: usize, key: KeyId) -> Option<usize> {
-        let one = &self.versions.operations[place];
+    fn known_before(&self, index: usize, key: KeyId) -> Option<usize> {
+        let op = &self.versions.operations[index];
         let found = self
             .ranges
-            .binary_search_by_key(&(one.session, key), |it| it.0);
+            .binary_search_by_key(&(op.session, key), |entry| entry.0);
         let range = &self.ranges[found.ok()?].1;
-        let now = (one.begins, place as u32);
+        let now = (op.begins, index as u32);
         let before = self.since[range.clone()].partition_point(|since| *since < now);
         Some(range.start + before.checked_sub(1)?)
     }
 
-    fn ask(&mut self, pair: Pair, steps: &mut Steps) -> Result<Pairs, Vec<usize>> {
+    fn check_pair(&mut self, pair: Pair, steps: &mut Steps) -> Result<Pairs, Vec<usize>> {
         let (known, spans) = (self.known[pair.known], &self.versions.spans);
         let Some(version) = pair.version else {
             return Ok(Pairs::Open);
         };
-        if let Some((newest, by)) = known.newest
+        if let Some((newest, required_by)) = known.newest
             && spans[version].latest < spans[newest].earliest
         {
-            let shown = self.shown(version).chain(self.shown(newest));
-            return Err(shown.chain(pair.by).chain([by]).collect());
+            let evidence = self.evidence(version).chain(self.evidence(newest));
+            return Err(evidence
+                .chain(pair.required_by)
+                .chain([required_by])
+                .collect());
         }
         let mut others = known.latest.into_iter().flatten();
         let other = others.find(|other| *other != version);
         let is_sure = other.is_none_or(|other| spans[other].latest < spans[version].earliest);
-        let has_edge = !is_sure && steps.take(EDGE_STEPS);
+        let has_edge = !is_sure && steps.spend(EDGE_STEPS);
         if has_edge {
             let node = self.node(pair.known);
-            self.edge(node, version, pair.by);
+            self.edge(node, version, pair.required_by);
         }
         // If the times allow an order that keeps the guarantee, nothing says that the primary had another one.
         let is_kept = is_sure || has_edge && self.versions.is_timed[known.key.0 as usize];
-        Ok(if is_kept && known.is_whole {
+        Ok(if is_kept && known.is_complete {
             Pairs::Kept
         } else {
             Pairs::Open
         })
     }
 
-    /// The node that comes after all versions up to this place of `known`.
+    /// The node that comes after all versions up to this index of `known`.
     fn node(&mut self, last: usize) -> usize {
         let Known { session, key, .. } = self.known[last];
         let is_same = |known: &Known| (known.session, known.key) == (session, key);
@@ -300,80 +333,83 @@ impl<'a> Judge<'a> {
         let new = earlier.take_while(|known| is_same(known) && known.node.is_none());
         let first = last + 1 - new.count();
         let before = first.checked_sub(1).map(|before| &self.known[before]);
-        let mut past = before.filter(|it| is_same(it)).and_then(|it| it.node);
-        for place in first..=last {
+        let mut past = before
+            .filter(|entry| is_same(entry))
+            .and_then(|entry| entry.node);
+        for index in first..=last {
             let node = self.graph.node();
-            let Known { version, since, .. } = self.known[place];
+            let Known { version, since, .. } = self.known[index];
             if let Some(version) = version {
                 self.edge(version, node, [since.1; 3]);
             }
             if let Some(past) = past.replace(node) {
                 self.graph.edge(past, node, None);
             }
-            self.known[place].node = past;
+            self.known[index].node = past;
         }
         past.expect("the last place has a node now")
     }
 
-    fn edge(&mut self, from: usize, to: usize, by: [usize; 3]) {
+    fn edge(&mut self, from: usize, to: usize, required_by: [usize; 3]) {
         self.graph.edge(from, to, Some(self.reasons.len()));
-        self.reasons.push(by);
+        self.reasons.push(required_by);
     }
 
-    /// The operations that show a version and its place.
-    fn shown(&self, version: usize) -> impl Iterator<Item = usize> + use<> {
+    /// The operations that show a version and its position.
+    fn evidence(&self, version: usize) -> impl Iterator<Item = usize> + use<> {
         let write = self.versions.write(version).map(|_| version);
         write
             .into_iter()
             .chain(self.versions.spans[version].shown_by)
     }
 
-    /// Looks for a circle of the pairs that are open and of what is certain.
-    fn circle(&mut self, steps: &mut Steps) -> Result<(), Vec<usize>> {
+    /// Looks for a cycle of the pairs that are open and of what is certain.
+    fn cycle(&mut self, steps: &mut Steps) -> Result<(), Vec<usize>> {
         if self.reasons.is_empty() {
             return Ok(());
         }
-        // No more pairs are asked for, and the graph needs the memory.
+        // No more pairs are checked, and the graph needs the memory.
         (self.known, self.since) = Default::default();
-        let asked = self.graph.take_edges();
+        let required = self.graph.take_edges();
         self.add_spans();
         self.add_causes();
         let certain = self.graph.edge_count();
-        self.graph.add_edges(asked);
-        if !self.graph.has_circle() {
+        self.graph.add_edges(required);
+        if !self.graph.has_cycle() {
             return Ok(());
         }
-        for pairs in [&mut self.unbroken.within, &mut self.unbroken.across] {
+        for pairs in [&mut self.statuses.within, &mut self.statuses.across] {
             if *pairs == Pairs::Kept {
                 *pairs = Pairs::Open;
             }
         }
         // If no order is possible at all, that is not the fault of this guarantee.
-        if self.graph.has_circle_in_first(certain) {
+        if self.graph.has_cycle_in_first(certain) {
             return Ok(());
         }
-        let steps = &mut Steps::new(steps.left().max(evidence::STEPS));
-        let circle = self.graph.circle(steps, &|way| {
-            let reasons = way.iter().filter_map(|(_, by)| *by);
-            let reasons = reasons.flat_map(|by| self.reasons[by]);
-            let nodes = way.iter().map(|(node, _)| *node);
+        let steps = &mut Steps::new(steps.remaining().max(evidence::STEPS));
+        let cycle = self.graph.cycle(steps, &|path| {
+            let reasons = path.iter().filter_map(|(_, required_by)| *required_by);
+            let reasons = reasons.flat_map(|required_by| self.reasons[required_by]);
+            let nodes = path.iter().map(|(node, _)| *node);
             let versions = nodes.filter(|node| *node < self.versions.spans.len());
             reasons
-                .chain(versions.flat_map(|it| self.shown(it)))
+                .chain(versions.flat_map(|version| self.evidence(version)))
                 .collect()
         });
-        circle.map_or(Ok(()), Err)
+        cycle.map_or(Ok(()), Err)
     }
 
-    /// Puts each version before those whose earliest place is after its latest one. A chain of extra nodes keeps the edges few.
+    /// Puts each version before those whose earliest position is after its latest one. A chain of extra nodes keeps the edges
+    /// few.
     fn add_spans(&mut self) {
         let Versions {
             operations, spans, ..
         } = self.versions;
-        let writes = (0..operations.len()).filter(|place| operations[*place].wrote().is_some());
+        let writes = (0..operations.len()).filter(|index| operations[*index].wrote().is_some());
         let mut writes: Vec<usize> = writes.collect();
         writes.sort_by_cached_key(|write| (operations[*write].key, spans[*write].earliest));
-        for writes in writes.chunk_by(|one, next| operations[*one].key == operations[*next].key) {
+        for writes in writes.chunk_by(|a, b| operations[*a].key == operations[*b].key) {
             let chain: Vec<usize> = writes.iter().map(|_| self.graph.node()).collect();
             let mut before = self.versions.initial(operations[writes[0]].key);
             for (write, node) in writes.iter().zip(&chain) {
@@ -381,7 +417,7 @@ impl<'a> Judge<'a> {
                 self.graph.edge(*node, *write, None);
                 before = *node;
                 let later =
-                    writes.partition_point(|it| spans[*it].earliest <= spans[*write].latest);
+                    writes.partition_point(|other| spans[*other].earliest <= spans[*write].latest);
                 if let Some(later) = chain.get(later) {
                     self.graph.edge(*write, *later, None);
                 }
@@ -389,31 +425,31 @@ impl<'a> Judge<'a> {
         }
     }
 
-    /// Puts a swap after the version that it found. With one primary, it also puts a write after what its session knew, because
+    /// Puts a swap after the version that it found. With one primary, also puts a write after what its session knew, because
     /// a coarse clock may not show that.
     fn add_causes(&mut self) {
         let versions = self.versions;
         let operations = versions.operations;
-        let mut places: Vec<usize> = (0..operations.len()).collect();
-        let group = |place: &usize| (operations[*place].session, operations[*place].key);
-        places.sort_by_cached_key(group);
-        for places in places.chunk_by(|one, next| group(one) == group(next)) {
+        let mut indices: Vec<usize> = (0..operations.len()).collect();
+        let group = |index: &usize| (operations[*index].session, operations[*index].key);
+        indices.sort_by_cached_key(group);
+        for indices in indices.chunk_by(|a, b| group(a) == group(b)) {
             let mut known: Vec<(usize, usize)> = Vec::new();
-            for &place in places {
-                let (one, seen) = (&operations[place], versions.seen[place]);
-                if one.wrote().is_some() {
-                    for (version, by) in known.drain(..) {
-                        if operations[by].ends <= Some(one.begins) {
-                            self.edge(version, place, [by; 3]);
+            for &index in indices {
+                let (op, seen) = (&operations[index], versions.seen[index]);
+                if op.wrote().is_some() {
+                    for (version, required_by) in known.drain(..) {
+                        if operations[required_by].ends <= Some(op.begins) {
+                            self.edge(version, index, [required_by; 3]);
                         }
                     }
                     if let Some(seen) = seen {
-                        self.edge(seen, place, [place; 3]);
+                        self.edge(seen, index, [index; 3]);
                     }
                 }
-                if versions.is_timed[one.key.0 as usize] && one.ends.is_some() {
-                    let version = one.wrote().map(|_| place).or(seen);
-                    known.extend(version.map(|version| (version, place)));
+                if versions.is_timed[op.key.0 as usize] && op.ends.is_some() {
+                    let version = op.wrote().map(|_| index).or(seen);
+                    known.extend(version.map(|version| (version, index)));
                 }
             }
         }
@@ -421,21 +457,21 @@ impl<'a> Judge<'a> {
 }
 
 /// What the sessions wrote, or what they saw.
-fn known(versions: &Versions, is_of_own: bool) -> Vec<Known> {
+fn collect_known(versions: &Versions, starts_from_write: bool) -> Vec<Known> {
     let all = versions.operations.iter().enumerate();
-    let all = all.filter_map(|(place, one)| {
-        let version = if is_of_own {
-            one.wrote().map(|_| Some(place))?
+    let all = all.filter_map(|(index, op)| {
+        let version = if starts_from_write {
+            op.wrote().map(|_| Some(index))?
         } else {
-            one.saw().map(|_| versions.seen[place])?
+            op.saw().map(|_| versions.seen[index])?
         };
         Some(Known {
-            session: one.session,
-            key: one.key,
-            since: (one.ends?, place),
+            session: op.session,
+            key: op.key,
+            since: (op.ends?, index),
             version,
-            is_whole: version.is_some(),
-            newest: version.map(|version| (version, place)),
+            is_complete: version.is_some(),
+            newest: version.map(|version| (version, index)),
             latest: [version, None],
             node: None,
         })
@@ -443,17 +479,19 @@ fn known(versions: &Versions, is_of_own: bool) -> Vec<Known> {
     let mut all: Vec<Known> = all.collect();
     all.sort_unstable_by_key(|known| (known.session, known.key, known.since));
     let spans = &versions.spans;
-    for place in 1..all.len() {
-        let (before, known) = (all[place - 1], &mut all[place]);
+    for index in 1..all.len() {
+        let (before, known) = (all[index - 1], &mut all[index]);
         if (before.session, before.key) != (known.session, known.key) {
             continue;
         }
-        known.is_whole &= before.is_whole;
+        known.is_complete &= before.is_complete;
         let both = before.newest.into_iter().chain(known.newest);
         known.newest = both.max_by_key(|(version, _)| spans[*version].earliest);
-        let new = known
-            .version
-            .filter(|_| !before.latest.contains(&known.version));
+        let new = if before.latest.contains(&known.version) {
+            None
+        } else {
+            known.version
+        };
         let mut latest = [before.latest[0], before.latest[1], new];
         latest.sort_unstable_by_key(|version| version.map(|version| spans[version].latest));
         known.latest = [latest[2], latest[1]];
@@ -466,23 +504,25 @@ fn known(versions: &Versions, is_of_own: bool) -> Vec<Known> {
 #[derive(Default)]
 struct Writers(Vec<(SessionId, [Option<Sighting>; 2])>);
 
-/// The places of a write and of a read that saw it.
+/// The indices of a write and of a read that saw it.
 type Sighting = (usize, usize);
 
 impl Writers {
     fn learn(&mut self, versions: &Versions, read: usize) {
         let seen = versions.seen[read];
-        let Some((write, one)) = seen.and_then(|seen| Some((seen, versions.write(seen)?))) else {
+        let Some((write, op)) = seen.and_then(|seen| Some((seen, versions.write(seen)?))) else {
             return;
         };
-        let place = self.0.binary_search_by_key(&one.session, |of| of.0);
-        let place = place.unwrap_or_else(|missing| {
-            self.0.insert(missing, (one.session, [None; 2]));
+        let index = self
+            .0
+            .binary_search_by_key(&op.session, |(session, _)| *session);
+        let index = index.unwrap_or_else(|missing| {
+            self.0.insert(missing, (op.session, [None; 2]));
             missing
         });
-        let [last, other] = &mut self.0[place].1;
+        let [last, other] = &mut self.0[index].1;
         let is_newer = |than: &Option<Sighting>| than.is_none_or(|(than, _)| than < write);
-        let has_other_key = last.is_some_and(|(last, _)| versions.operations[last].key != one.key);
+        let has_other_key = last.is_some_and(|(last, _)| versions.operations[last].key != op.key);
         if is_newer(last) {
             *other = if has_other_key { *last } else { *other };
             *last = Some((write, read));
@@ -492,7 +532,11 @@ impl Writers {
     }
 
     /// Of each writer, the last write to another key than this one.
-    fn beside(&self, operations: &[Operation], key: KeyId) -> impl Iterator<Item = Sighting> {
+    fn on_other_keys(
+        &self,
+        operations: &[Operation],
+        key: KeyId,
+    ) -> impl Iterator<Item = Sighting> {
         self.0.iter().filter_map(move |(_, both)| {
             let mut both = both.iter().flatten().copied();
             both.find(|(write, _)| operations[*write].key != key)

@@ -12,20 +12,30 @@ const GUARANTEES: [&str; 4] = [
 
 /// Whether a guarantee is kept if the writes are in this order, by definition. All values differ.
 fn is_kept(history: &History, guarantee: usize, order: &[&Operation]) -> bool {
-    let (is_of_own, asks_writes) = (guarantee.is_multiple_of(2), guarantee > 1);
+    let (starts_from_write, ends_with_write) = (guarantee.is_multiple_of(2), guarantee > 1);
     let all = || history.operations.iter();
     let rank = |value| order.iter().position(|write| write.wrote() == Some(value));
     let is_before = |one: &Operation, other: &Operation| {
-        one.session == other.session && one.ends.is_some() && one.order() < other.order()
+        one.session == other.session && one.ends.is_some() && one.sort_key() < other.sort_key()
     };
     // Whether a value of a key is as new as all that the session of an operation knew of that key.
     let covers = |value: ValueId, of: &Operation, asker: &Operation| {
         let known = all().filter(|one| one.key == of.key && is_before(one, asker));
-        let mut known = known.filter_map(|one| if is_of_own { one.wrote() } else { one.saw() });
+        let mut known = known.filter_map(|one| {
+            if starts_from_write {
+                one.wrote()
+            } else {
+                one.saw()
+            }
+        });
         known.all(|known| rank(known) <= rank(value))
     };
     let within = all().all(|one| {
-        let asked = if asks_writes { one.wrote() } else { one.saw() };
+        let asked = if ends_with_write {
+            one.wrote()
+        } else {
+            one.saw()
+        };
         asked.is_none_or(|value| covers(value, one, one))
     });
     let across = all().all(|read| {
@@ -45,7 +55,7 @@ fn is_kept(history: &History, guarantee: usize, order: &[&Operation]) -> bool {
                 && own.clone().any(|new| is_before(old, new))
         })
     });
-    within && !(guarantee == 0 && reads_overwritten) && (across || !asks_writes)
+    within && !(guarantee == 0 && reads_overwritten) && (across || !ends_with_write)
 }
 
 /// Gives `test` each order of the writes in which none comes before one that precedes it.
@@ -97,7 +107,8 @@ fn compare(has_one_primary: bool) -> [[u32; 2]; 4] {
         }
         let precedes = |one: &Operation, other: &Operation| {
             let mut shown = all().filter(|it| it.line == one.line || it.saw() == one.wrote());
-            let is_own = |it: &Operation| it.session == other.session && it.order() < other.order();
+            let is_own =
+                |it: &Operation| it.session == other.session && it.sort_key() < other.sort_key();
             has_one_primary
                 && one.key == other.key
                 && shown.any(|it| it.ends < Some(other.begins) || is_own(it))

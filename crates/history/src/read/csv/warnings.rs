@@ -1,8 +1,12 @@
-//! What a table leaves open, in sentences: it may not mean what it says.
+//! Warnings about a table that can be read but may not mean what it says. Each function returns a sentence, if its warning
+//! applies.
+//!
+//! `rows` has each row's line and cells, `names` the header's cells, and `columns` the canonical name of each column, if it has
+//! one.
 
 use super::{Cell, TIMES, VALUES, marks};
 use crate::json::{self, Json, Scalar, quoted};
-use crate::read::is_write;
+use crate::read::record::is_write;
 
 /// What programs write for a missing value, in small letters.
 const MISSING: [&str; 12] = [
@@ -10,16 +14,16 @@ const MISSING: [&str; 12] = [
 ];
 
 /// How many values with a point or an exponent are compared with all others.
-const SPELT_MAX: usize = 20;
+const SPELLINGS_MAX: usize = 20;
 
 /// A sentence about a value in quotes that has as many separators as a whole row, over several lines. A quote that nobody
 /// has closed may have swallowed operations.
 pub fn long_quote(rows: &[(usize, Vec<Cell>)], separator: char) -> Option<String> {
     let (line, value) = rows.iter().find_map(|(line, cells)| {
-        let is_it = |cell: &&Cell| {
+        let spans_rows = |cell: &&Cell| {
             cell.text.contains('\n') && cell.text.matches(separator).count() + 1 >= cells.len()
         };
-        Some((line, &cells.iter().find(is_it)?.text))
+        Some((line, &cells.iter().find(spans_rows)?.text))
     })?;
     let last = line + value.matches('\n').count();
     Some(format!(
@@ -39,20 +43,24 @@ pub fn parted_number(
         .iter()
         .rposition(|name| name.is_some_and(is_number))?
         + 1;
-    let name = names.get(next).filter(|_| columns[next].is_none())?;
-    let [invoke, returns] = TIMES.map(|name| columns.iter().position(|one| *one == Some(name)));
+    let name = names.get(next)?;
+    if columns[next].is_some() {
+        return None;
+    }
+    let [invoke, returns] =
+        TIMES.map(|name| columns.iter().position(|column| *column == Some(name)));
     let (invoke, returns) = (invoke?, returns?);
-    let has_digits = |cells: &[Cell], place: usize| {
+    let has_digits = |cells: &[Cell], index: usize| {
         let cell = cells
-            .get(place)
+            .get(index)
             .filter(|cell| !cell.is_quoted && !cell.is_empty());
         cell.is_some_and(|cell| cell.text.bytes().all(|byte| byte.is_ascii_digit()))
     };
     if !rows.iter().all(|(_, cells)| has_digits(cells, invoke)) {
         return None;
     }
-    let is_it = |cells: &[Cell]| has_digits(cells, returns) && has_digits(cells, next);
-    let (line, cells) = rows.iter().find(|(_, cells)| is_it(cells))?;
+    let may_be_split = |cells: &[Cell]| has_digits(cells, returns) && has_digits(cells, next);
+    let (line, cells) = rows.iter().find(|(_, cells)| may_be_split(cells))?;
     Some(format!(
         "Line {line} begins at {} and returns at {}. Its {} in the column {} does not count. If that is part of a number with a comma, write a point, as 0.5.",
         cells[invoke].text,
@@ -64,12 +72,12 @@ pub fn parted_number(
 
 /// A sentence about a write or a `cas` without a value. If a spreadsheet has merged cells, only the first of them has it.
 pub fn empty_write(rows: &[(usize, Vec<Cell>)], columns: &[Option<&str>]) -> Option<String> {
-    let place = |name| columns.iter().position(|one| *one == Some(name));
-    let op = place("op")?;
-    let [value, from, to] = VALUES.map(place);
-    let is_it = |(_, cells): &&(usize, Vec<Cell>)| {
-        let is_empty = |place: &Option<usize>| {
-            let cell = place.map(|place| cells.get(place));
+    let position = |name| columns.iter().position(|column| *column == Some(name));
+    let op = position("op")?;
+    let [value, from, to] = VALUES.map(position);
+    let writes_nothing = |(_, cells): &&(usize, Vec<Cell>)| {
+        let is_empty = |index: &Option<usize>| {
+            let cell = index.map(|index| cells.get(index));
             cell.is_some_and(|cell| cell.is_none_or(Cell::is_empty))
         };
         match cells.get(op) {
@@ -78,7 +86,7 @@ pub fn empty_write(rows: &[(usize, Vec<Cell>)], columns: &[Option<&str>]) -> Opt
             _ => false,
         }
     };
-    let (line, _) = rows.iter().find(is_it)?;
+    let (line, _) = rows.iter().find(writes_nothing)?;
     Some(format!(
         "Line {line} writes an empty value, which counts as null."
     ))
@@ -87,8 +95,8 @@ pub fn empty_write(rows: &[(usize, Vec<Cell>)], columns: &[Option<&str>]) -> Opt
 /// A sentence about a word or an empty text that stands for a missing value in other programs, and is a text here.
 pub fn missing_value(rows: &[(usize, Vec<Cell>)], columns: &[Option<&str>]) -> Option<String> {
     let is_value = |column: &Option<&str>| column.is_some_and(|name| VALUES.contains(&name));
-    let is_word = |text: &str| MISSING.iter().any(|one| text.eq_ignore_ascii_case(one));
-    let is_it = |cell: &Cell| {
+    let is_word = |text: &str| MISSING.iter().any(|word| text.eq_ignore_ascii_case(word));
+    let looks_missing = |cell: &Cell| {
         if cell.is_quoted {
             cell.text.is_empty()
         } else {
@@ -97,7 +105,7 @@ pub fn missing_value(rows: &[(usize, Vec<Cell>)], columns: &[Option<&str>]) -> O
     };
     let (line, word) = rows.iter().find_map(|(line, cells)| {
         let mut values = cells.iter().zip(columns);
-        let (cell, _) = values.find(|(cell, column)| is_value(column) && is_it(cell))?;
+        let (cell, _) = values.find(|(cell, column)| is_value(column) && looks_missing(cell))?;
         Some((line, &cell.text))
     })?;
     Some(format!(
@@ -114,43 +122,43 @@ pub fn same_number(
     mark: char,
 ) -> Option<String> {
     let is_value = |column: &Option<&str>| column.is_some_and(|name| VALUES.contains(&name));
-    let places = columns
+    let indices = columns
         .iter()
         .enumerate()
         .filter(|(_, column)| is_value(column));
-    let places: Vec<usize> = places.map(|(place, _)| place).collect();
+    let indices: Vec<usize> = indices.map(|(index, _)| index).collect();
     let values = || {
         rows.iter().flat_map(|(line, cells)| {
-            let cells = places.iter().filter_map(|place| cells.get(*place));
+            let cells = indices.iter().filter_map(|index| cells.get(*index));
             let cells = cells.filter(|cell| !cell.is_quoted);
             cells.map(|cell| (*line, cell.text.trim()))
         })
     };
     // Whole numbers are written in one way.
-    let odd = |text: &str| text.contains(['.', ',', 'e', 'E']);
+    let has_point_or_exponent = |text: &str| text.contains(['.', ',', 'e', 'E']);
     let parsed = |text: &str| match json::parse(text) {
         Ok(Json::Scalar(number @ Scalar::Number(_))) => Some(number),
         _ => None,
     };
     let number = |text: &str| match mark {
-        ',' => parsed(&marks::plain(text, mark)?),
+        ',' => parsed(&marks::to_json_number(text, mark)?),
         _ => parsed(text),
     };
-    let mut spelt: Vec<(Scalar, &str)> = Vec::new();
-    for (_, text) in values().filter(|(_, text)| odd(text)) {
-        if spelt.len() < SPELT_MAX
-            && spelt.iter().all(|(_, known)| *known != text)
+    let mut spellings: Vec<(Scalar, &str)> = Vec::new();
+    for (_, text) in values().filter(|(_, text)| has_point_or_exponent(text)) {
+        if spellings.len() < SPELLINGS_MAX
+            && spellings.iter().all(|(_, known)| *known != text)
             && let Some(number) = number(text)
         {
-            spelt.push((number, text));
+            spellings.push((number, text));
         }
     }
-    if spelt.is_empty() {
+    if spellings.is_empty() {
         return None;
     }
     let (line, other, text) = values().find_map(|(line, text)| {
         let value = number(text)?;
-        let mut others = spelt.iter();
+        let mut others = spellings.iter();
         let (_, other) = others.find(|(number, other)| *number == value && *other != text)?;
         Some((line, *other, text))
     })?;
@@ -163,12 +171,13 @@ pub fn same_number(
 
 /// A sentence about two columns with the same meaning, if there are any. Only the first one counts.
 pub fn doubled(names: &[Cell], columns: &[Option<&str>]) -> Option<String> {
-    let mut places = 0..columns.len();
-    let (first, second) = places.find_map(|place| {
-        let first = columns[..place]
+    let mut indices = 0..columns.len();
+    let (first, second) = indices.find_map(|index| {
+        let name = columns[index]?;
+        let first = columns[..index]
             .iter()
-            .position(|other| *other == columns[place]);
-        Some((first.filter(|_| columns[place].is_some())?, place))
+            .position(|other| *other == Some(name))?;
+        Some((first, index))
     })?;
     Some(format!(
         "Columns {} ({}) and {} ({}) of the table mean the same. Only the first one counts.",

@@ -1,4 +1,4 @@
-//! A graph of versions, and its circles.
+//! A graph of the versions of keys, and the search for a short cycle in it. A cycle proves that a session guarantee is broken.
 //!
 //! An edge says that one version is not newer than another. Extra nodes stand for many versions, such as all that a session
 //! knew, which keeps the edges few.
@@ -8,23 +8,23 @@ use std::collections::VecDeque;
 use crate::Steps;
 use crate::check::lists::Lists;
 
-/// The node to which an edge leads, and what requires it.
+/// An edge's target node, and its *reason*: the caller's number for whatever requires the edge.
 type Edge = (u32, Option<u32>);
 
-/// The nodes of a path without the first, each with what requires the edge to it.
-type Way = [(usize, Option<usize>)];
+/// The nodes of a path without the first, each with the reason of the edge to it.
+type Path = [(usize, Option<usize>)];
 
-/// The graph. Its first nodes are the versions.
+/// A directed graph whose first nodes are the versions.
 pub(super) struct Graph {
     versions: usize,
     /// How many nodes there are.
     nodes: usize,
-    /// Each edge, after the node from which it leads.
+    /// Each edge, with its source node.
     edges: Vec<(u32, Edge)>,
 }
 
 impl Graph {
-    /// So many versions, without edges.
+    /// A graph with this many versions and no edges.
     pub(super) fn new(versions: usize) -> Self {
         Graph {
             versions,
@@ -33,17 +33,16 @@ impl Graph {
         }
     }
 
-    /// How many edges there are.
     pub(super) fn edge_count(&self) -> usize {
         self.edges.len()
     }
 
-    /// Takes all edges out.
+    /// Removes and returns all edges.
     pub(super) fn take_edges(&mut self) -> Vec<(u32, Edge)> {
         std::mem::take(&mut self.edges)
     }
 
-    /// Puts them back.
+    /// Appends edges that [`Self::take_edges`] returned.
     pub(super) fn add_edges(&mut self, edges: Vec<(u32, Edge)>) {
         self.edges.extend(edges);
     }
@@ -55,73 +54,79 @@ impl Graph {
     }
 
     /// Adds an edge, unless it leads from a version to itself.
-    pub(super) fn edge(&mut self, from: usize, to: usize, by: Option<usize>) {
+    pub(super) fn edge(&mut self, from: usize, to: usize, reason: Option<usize>) {
         if from != to {
             self.edges
-                .push((from as u32, (to as u32, by.map(|by| by as u32))));
+                .push((from as u32, (to as u32, reason.map(|reason| reason as u32))));
         }
     }
 
-    /// The operations of a short circle through at least two versions, if there is one. `shown` gives those of a path.
+    /// The operations of a short cycle through at least two versions, if there is one. `operations_of` gives those of a path.
     ///
-    /// A circle through only one version proves nothing. It appears if a session sees the same version again: then
+    /// A cycle through only one version proves nothing. It appears if a session sees the same version again: then
     /// the version leads to the session's past, and that leads back to the version.
-    pub(super) fn circle(
+    pub(super) fn cycle(
         &self,
         steps: &mut Steps,
-        shown: &dyn Fn(&Way) -> Vec<usize>,
+        operations_of: &dyn Fn(&Path) -> Vec<usize>,
     ) -> Option<Vec<usize>> {
-        let edges = self.by_node(self.edges.len());
+        let edges = self.adjacency(self.edges.len());
         let component = self.components(&edges);
         let versions = self.versions;
         let mut best: Option<Vec<usize>> = None;
-        let starts = self.in_circles(&component);
-        // A few starts are enough to find a short circle.
+        let starts = self.versions_in_cycles(&component);
+        // A few starts are enough to find a short cycle.
         for start in starts.into_iter().take(16) {
-            let there = self.way(
+            let outward = self.shortest_path(
                 start,
                 |node| node < versions && node != start,
                 &component,
                 &edges,
                 steps,
             );
-            let Some((other, there)) = there else { break };
-            let Some((_, back)) = self.way(other, |node| node == start, &component, &edges, steps)
+            let Some((other, outward)) = outward else {
+                break;
+            };
+            let Some((_, back)) =
+                self.shortest_path(other, |node| node == start, &component, &edges, steps)
             else {
                 break;
             };
-            let mut by = shown(&[there, back].concat());
-            by.sort_unstable();
-            by.dedup();
-            if best.as_ref().is_none_or(|best| by.len() < best.len()) {
-                best = Some(by);
+            let mut operations = operations_of(&[outward, back].concat());
+            operations.sort_unstable();
+            operations.dedup();
+            if best
+                .as_ref()
+                .is_none_or(|best| operations.len() < best.len())
+            {
+                best = Some(operations);
             }
         }
         best
     }
 
-    /// Whether there is such a circle.
-    pub(super) fn has_circle(&self) -> bool {
-        self.has_circle_in_first(self.edges.len())
+    /// Whether a cycle goes through at least two versions.
+    pub(super) fn has_cycle(&self) -> bool {
+        self.has_cycle_in_first(self.edges.len())
     }
 
-    /// Whether the first `count` edges alone make one.
-    pub(super) fn has_circle_in_first(&self, count: usize) -> bool {
-        let component = self.components(&self.by_node(count));
-        !self.in_circles(&component).is_empty()
+    /// Whether the first `count` edges alone make such a cycle.
+    pub(super) fn has_cycle_in_first(&self, count: usize) -> bool {
+        let component = self.components(&self.adjacency(count));
+        !self.versions_in_cycles(&component).is_empty()
     }
 
-    /// The first `count` edges, by the node from which they lead.
-    fn by_node(&self, count: usize) -> Lists<Edge> {
+    /// The first `count` edges, as adjacency lists.
+    fn adjacency(&self, count: usize) -> Lists<Edge> {
         let edges = self.edges[..count].iter();
-        Lists::of(
+        Lists::new(
             self.nodes,
             edges.map(|(from, edge)| (*from as usize, *edge)),
         )
     }
 
-    /// The versions that share a circle with another one.
-    fn in_circles(&self, component: &[usize]) -> Vec<usize> {
+    /// The versions that share a cycle with another one.
+    fn versions_in_cycles(&self, component: &[usize]) -> Vec<usize> {
         let versions = 0..self.versions;
         let mut sizes = vec![0; self.nodes];
         versions
@@ -132,28 +137,28 @@ impl Graph {
             .collect()
     }
 
-    /// A shortest path within a component to a node that `is_there` accepts.
-    fn way(
+    /// A shortest path within a component to a node that `is_target` accepts.
+    fn shortest_path(
         &self,
         from: usize,
-        is_there: impl Fn(usize) -> bool,
+        is_target: impl Fn(usize) -> bool,
         component: &[usize],
         edges: &Lists<Edge>,
         steps: &mut Steps,
-    ) -> Option<(usize, Box<Way>)> {
-        let mut came: Vec<Option<(usize, usize)>> = vec![None; self.nodes];
+    ) -> Option<(usize, Box<Path>)> {
+        let mut predecessors: Vec<Option<(usize, usize)>> = vec![None; self.nodes];
         let mut queue = VecDeque::from([from]);
         while let Some(node) = queue.pop_front() {
-            if node != from && is_there(node) {
-                return Some((node, Self::back(edges, &came, from, node)));
+            if node != from && is_target(node) {
+                return Some((node, Self::trace_path(edges, &predecessors, from, node)));
             }
             for (number, (to, _)) in edges.get(node).iter().enumerate() {
                 let to = *to as usize;
-                if !steps.take(1) {
+                if !steps.spend(1) {
                     return None;
                 }
-                if component[to] == component[from] && to != from && came[to].is_none() {
-                    came[to] = Some((node, number));
+                if component[to] == component[from] && to != from && predecessors[to].is_none() {
+                    predecessors[to] = Some((node, number));
                     queue.push_back(to);
                 }
             }
@@ -161,25 +166,28 @@ impl Graph {
         None
     }
 
-    /// The path that the search has come.
-    fn back(
+    /// Rebuilds the path from the predecessors that the search recorded.
+    fn trace_path(
         edges: &Lists<Edge>,
-        came: &[Option<(usize, usize)>],
+        predecessors: &[Option<(usize, usize)>],
         from: usize,
         to: usize,
-    ) -> Box<Way> {
-        let mut way = Vec::new();
+    ) -> Box<Path> {
+        let mut path = Vec::new();
         let mut node = to;
         while node != from
-            && let Some((before, number)) = came[node]
+            && let Some((before, number)) = predecessors[node]
         {
-            way.push((node, edges.get(before)[number].1.map(|by| by as usize)));
+            path.push((
+                node,
+                edges.get(before)[number].1.map(|reason| reason as usize),
+            ));
             node = before;
         }
-        way.into()
+        path.into()
     }
 
-    /// By node, the number of its strongly connected component, after Tarjan.
+    /// For each node, the number of its strongly connected component, after Tarjan.
     fn components(&self, edges: &Lists<Edge>) -> Vec<usize> {
         const NONE: usize = usize::MAX;
         let nodes = self.nodes;

@@ -1,11 +1,13 @@
-//! Sentences about a proof, such as what was true before its lines.
+//! The sentences that explain a proof of a violation to the reader, such as what was true before its lines.
+//!
+//! A proof is a set of lines of the file that no order explains. Each function returns the text for one kind of proof.
 
 use text::confusables::spelt;
 
-use crate::check::linearizable::{Before, PROOF_MAX, Proof};
+use crate::check::linearizable::{PROOF_MAX, Proof, StartState};
 use crate::check::sequential;
 use crate::json::{quoted, text};
-use crate::proof::minimize::Shorter;
+use crate::proof::minimize::ShortProof;
 use crate::warnings::confusables::looks;
 use crate::{Action, History, KeyId, Operation, Scalar, ValueId, Verdict};
 
@@ -15,14 +17,13 @@ const VALUES_MAX: usize = 4;
 /// What a report says about a proof.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct ProofText {
-    /// The sentences.
     pub(super) sentences: String,
     /// The `initial` that the lines need to prove it alone, as JSON. `None` if that of the whole file is right.
     pub(super) initial: Option<String>,
 }
 
 impl ProofText {
-    /// Adds the sentences of another one.
+    /// Appends the sentences of `other`.
     pub(super) fn and(mut self, other: ProofText) -> Self {
         self.sentences += &[" ", &other.sentences].concat();
         self
@@ -31,21 +32,21 @@ impl ProofText {
 
 /// For a proof in real time: what was true before its lines, what they leave out, and how many they are.
 pub(super) fn linearizable(history: &History, proof: &Proof) -> Option<ProofText> {
-    let alone = |sentences: String| ProofText {
+    let plain = |sentences: String| ProofText {
         sentences,
         initial: None,
     };
     let before = proof.before.as_ref();
-    let before = before.map(|before| self::before(history, before));
-    let whatever = proof.whatever.map(|key| {
-        let key = name(history, key);
-        alone(format!(
+    let before = before.map(|before| late_start(history, before));
+    let any_start = proof.any_start_for.map(|key| {
+        let key = key_name(history, key);
+        plain(format!(
             "Whatever {key} held before these lines, no order explains them."
         ))
     });
-    let found = left_out(history, &proof.found).map(alone);
-    let said = [before, whatever, found, long(&proof.lines)];
-    said.into_iter().flatten().reduce(ProofText::and)
+    let found = omitted_writers(history, &proof.found).map(plain);
+    let parts = [before, any_start, found, long(&proof.lines)];
+    parts.into_iter().flatten().reduce(ProofText::and)
 }
 
 /// For an operation that returned a value which nobody wrote: what may be the reason. Often somebody wrote a value that
@@ -63,8 +64,8 @@ pub(super) fn unwritten(history: &History, operation: &Operation) -> String {
         let initial = history.initial[operation.key.0 as usize];
         let mut others = history.operations.iter();
         let written = others.find_map(|other| {
-            let value = other.wrote().filter(|_| other.key == operation.key)?;
-            is_alike(value).then(|| format!("Line {} wrote {}", other.line, spelt(value)))
+            let value = other.wrote()?;
+            (other.key == operation.key && is_alike(value)).then(|| format!("Line {} wrote {}", other.line, spelt(value)))
         });
         let other = written.or_else(|| is_alike(initial).then(|| format!("The initial value is {}", spelt(initial))))?;
         Some(format!(
@@ -87,13 +88,16 @@ const FIRST_VALUE: &str =
     "If it was there from the start, add a write of it before the first operation.";
 
 /// For a proof that begins at a later moment: which operation fits nowhere, and what the earlier ones had left.
-fn before(history: &History, before: &Before) -> ProofText {
-    let key = name(history, before.key);
+fn late_start(history: &History, before: &StartState) -> ProofText {
+    let key = key_name(history, before.key);
     let line = before.misfit.line;
     let (seen, found) = match before.misfit.action {
-        Action::NoSwap(not) => (None, format!("another value than {}", value(history, not))),
+        Action::NoSwap(not) => (
+            None,
+            format!("another value than {}", value_text(history, not)),
+        ),
         Action::Read(seen) | Action::Swap(seen, _) | Action::Write(seen) => {
-            (Some(seen), value(history, seen))
+            (Some(seen), value_text(history, seen))
         }
     };
     let why = if seen.is_some_and(|seen| before.possible.contains(&seen)) {
@@ -102,24 +106,24 @@ fn before(history: &History, before: &Before) -> ProofText {
         "which held other values then".to_owned()
     } else {
         let possible = before.possible.iter();
-        let possible: Vec<String> = possible.map(|held| value(history, *held)).collect();
+        let possible: Vec<String> = possible.map(|held| value_text(history, *held)).collect();
         format!("which can only have held {} then", possible.join(" or "))
     };
     let left_by = match before.left_by {
         Some(line) => format!("line {line} had left {key} at"),
         None => format!("{key} was still"),
     };
-    let left = value(history, before.value);
+    let left = value_text(history, before.value);
     let sentences = format!(
         "Line {line} fits nowhere: it found {found} in {key}, {why}. Before these lines, {left_by} {left}."
     );
-    let is_other = before.value != history.initial[before.key.0 as usize];
-    let initial = is_other.then(|| first_line(history, &[(before.key, before.value)]));
+    let needs_initial = before.value != history.initial[before.key.0 as usize];
+    let initial = needs_initial.then(|| initial_json(history, &[(before.key, before.value)]));
     ProofText { sentences, initial }
 }
 
 /// The initial values of keys, as JSON.
-fn first_line(history: &History, initial: &[(KeyId, ValueId)]) -> String {
+fn initial_json(history: &History, initial: &[(KeyId, ValueId)]) -> String {
     let held = initial.iter().map(|(key, value)| {
         let held = match &history.values[value.0 as usize] {
             Scalar::Text(held) => text(held),
@@ -132,47 +136,47 @@ fn first_line(history: &History, initial: &[(KeyId, ValueId)]) -> String {
 }
 
 /// What swaps found, if a proof leaves out who wrote that.
-fn left_out(history: &History, found: &[Operation]) -> Option<String> {
-    let found = found.iter().filter_map(|one| {
-        let Action::Swap(found, _) = one.action else {
+fn omitted_writers(history: &History, found: &[Operation]) -> Option<String> {
+    let found = found.iter().filter_map(|op| {
+        let Action::Swap(found, _) = op.action else {
             return None;
         };
-        let (found, key) = (value(history, found), name(history, one.key));
-        Some(format!("Line {} found {found} in {key}. ", one.line))
+        let (found, key) = (value_text(history, found), key_name(history, op.key));
+        Some(format!("Line {} found {found} in {key}. ", op.line))
     });
     let found: String = found.collect();
     (!found.is_empty()).then(|| format!("{found}It does not matter here which line had left that."))
 }
 
 /// For a shorter proof: what operations found if it leaves out who wrote that, and that others may have been seen.
-pub(super) fn found(history: &History, shorter: &Shorter) -> Option<ProofText> {
-    if let Some(sentences) = left_out(history, &shorter.found) {
+pub(super) fn shortened(history: &History, shorter: &ShortProof) -> Option<ProofText> {
+    if let Some(sentences) = omitted_writers(history, &shorter.found) {
         return Some(ProofText {
             sentences,
-            initial: Some(first_line(history, &shorter.initial)),
+            initial: Some(initial_json(history, &shorter.initial)),
         });
     }
-    let is_in = |one: &Operation| shorter.lines.binary_search(&one.line).is_ok();
+    let is_included = |op: &Operation| shorter.lines.binary_search(&op.line).is_ok();
     let operations = history.operations.iter();
-    let seen = operations.clone().filter(|one| is_in(one));
-    let seen = seen.filter_map(|one| Some((one.key, one.saw()?)));
+    let seen = operations.clone().filter(|op| is_included(op));
+    let seen = seen.filter_map(|op| Some((op.key, op.saw()?)));
     let mut seen: Vec<(KeyId, ValueId)> = seen.collect();
     seen.sort_unstable();
     // A failed swap may have seen any value but one.
-    let failed = operations.clone().filter(|one| is_in(one));
-    let failed = failed.filter_map(|one| match one.action {
-        Action::NoSwap(not) => Some((one.key, not)),
+    let failed = operations.clone().filter(|op| is_included(op));
+    let failed = failed.filter_map(|op| match op.action {
+        Action::NoSwap(not) => Some((op.key, not)),
         _ => None,
     });
     let failed: Vec<(KeyId, ValueId)> = failed.collect();
-    let mut others = operations.filter(|one| !is_in(one));
-    let other = others.find(|one| {
+    let mut others = operations.filter(|op| !is_included(op));
+    let other = others.find(|op| {
         let of_failed = |value| {
             let mut failed = failed.iter();
-            failed.any(|(key, not)| *key == one.key && *not != value)
+            failed.any(|(key, not)| *key == op.key && *not != value)
         };
-        let is_seen = |value| seen.binary_search(&(one.key, value)).is_ok() || of_failed(value);
-        one.wrote().is_some_and(is_seen)
+        let is_seen = |value| seen.binary_search(&(op.key, value)).is_ok() || of_failed(value);
+        op.wrote().is_some_and(is_seen)
     })?;
     Some(ProofText {
         sentences: format!(
@@ -193,7 +197,10 @@ pub(super) fn surplus(history: &History, sequential: &Verdict) -> Option<ProofTe
     if surplus.lines(&history.operations, initial) != *lines {
         return None;
     }
-    let (key, held) = (name(history, surplus.key), value(history, surplus.value));
+    let (key, held) = (
+        key_name(history, surplus.key),
+        value_text(history, surplus.value),
+    );
     let times = |count: usize| match count {
         1 => "once".to_owned(),
         _ => format!("{count} times"),
@@ -212,7 +219,11 @@ pub(super) fn surplus(history: &History, sequential: &Verdict) -> Option<ProofTe
 }
 
 /// For a long proof of a promise without real time: why it needs all its lines, if it does.
-pub(super) fn many(history: &History, verdict: &Verdict, is_least: bool) -> Option<ProofText> {
+pub(super) fn why_long(
+    history: &History,
+    verdict: &Verdict,
+    is_minimal: bool,
+) -> Option<ProofText> {
     let Verdict::No(lines) = verdict else {
         return None;
     };
@@ -225,16 +236,18 @@ pub(super) fn many(history: &History, verdict: &Verdict, is_least: bool) -> Opti
     let mut written: Vec<_> = written.collect();
     written.sort_unstable();
     let count = lines.len();
-    let sentences = match written.windows(2).any(|pair| pair[0] == pair[1]) {
-        _ if !is_least => format!(
+    let sentences = if !is_minimal {
+        format!(
             "The proof has {count} lines. Some of them may not be needed: the search for a shorter proof took too much work."
-        ),
-        true => format!(
+        )
+    } else if written.array_windows().any(|[a, b]| a == b) {
+        format!(
             "The proof needs all {count} lines, because several wrote the same value. This promise knows no real time, so each of them may be the one that was seen."
-        ),
-        false => format!(
+        )
+    } else {
+        format!(
             "The proof needs all {count} lines: without one of them, some order explains the others."
-        ),
+        )
     };
     Some(ProofText {
         sentences,
@@ -252,24 +265,24 @@ pub(super) fn long(lines: &[u32]) -> Option<ProofText> {
 
 /// For a proof in a file of Jepsen: what its reads returned, because the lines on which they begin don't show that.
 pub(super) fn returned(history: &History, lines: &[u32], is_in_time: bool) -> Option<String> {
-    let is_read = |one: &&Operation| matches!(one.action, Action::Read(_));
+    let is_read = |op: &&Operation| matches!(op.action, Action::Read(_));
     let reads = history.operations.iter().filter(is_read);
-    let reads: Vec<&Operation> = reads.filter(|one| lines.contains(&one.line)).collect();
-    let is_nil = |one: &Operation| {
-        one.saw()
+    let reads: Vec<&Operation> = reads.filter(|op| lines.contains(&op.line)).collect();
+    let is_nil = |op: &Operation| {
+        op.saw()
             .is_some_and(|seen| history.values[seen.0 as usize] == Scalar::Null)
     };
-    let found = |one: &Operation| {
-        let seen = one.saw().filter(|_| !is_nil(one));
-        let seen = seen.map_or("nil".to_owned(), |seen| value(history, seen));
+    let found = |op: &Operation| {
+        let seen = if is_nil(op) { None } else { op.saw() };
+        let seen = seen.map_or("nil".to_owned(), |seen| value_text(history, seen));
         match history.keys.len() {
             1 => seen,
-            _ => format!("{seen} for {}", name(history, one.key)),
+            _ => format!("{seen} for {}", key_name(history, op.key)),
         }
     };
-    let steps = reads.chunk_by(|one, next| one.line == next.line);
+    let steps = reads.chunk_by(|a, b| a.line == b.line);
     let sentences = steps.map(|step| {
-        let values: Vec<String> = step.iter().take(VALUES_MAX).map(|one| found(one)).collect();
+        let values: Vec<String> = step.iter().take(VALUES_MAX).map(|op| found(op)).collect();
         let more = if step.len() > VALUES_MAX {
             ", and more"
         } else {
@@ -281,17 +294,17 @@ pub(super) fn returned(history: &History, lines: &[u32], is_in_time: bool) -> Op
             values.join(" and ")
         )
     });
-    let knossos = (is_in_time && reads.iter().any(|one| is_nil(one))).then(|| {
+    let knossos = (is_in_time && reads.iter().any(|op| is_nil(op))).then(|| {
         "Here nil means that the key had no value. Knossos accepts a read of nil at any time, so it may pass this history.".to_owned()
     });
     let sentences: Vec<String> = sentences.chain(knossos).collect();
     (!sentences.is_empty()).then(|| sentences.join(" "))
 }
 
-fn name(history: &History, key: KeyId) -> String {
+fn key_name(history: &History, key: KeyId) -> String {
     quoted(&history.keys[key.0 as usize])
 }
 
-fn value(history: &History, value: ValueId) -> String {
+fn value_text(history: &History, value: ValueId) -> String {
     history.values[value.0 as usize].to_string()
 }
