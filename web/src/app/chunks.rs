@@ -33,23 +33,23 @@ use crate::app::{saved_runs, url_reader, url_writer};
 use crate::components::all_modes::AllModes;
 use crate::components::designs::Designs;
 use crate::components::diagram::Diagram;
-use crate::components::dialogs::help::Keys;
-use crate::components::dialogs::menu::{Menu, Whose};
+use crate::components::dialogs::help::HelpDialog;
+use crate::components::dialogs::menu::{Menu, MenuOwner};
 use crate::components::dialogs::share::Share;
 use crate::components::host::Host;
-use crate::components::knobs::{knobs, told_knobs};
-use crate::components::often::Often;
+use crate::components::knobs::{settings_tab, toolbar_knobs};
+use crate::components::often::HowOftenTab;
 use crate::components::panels::exercise::Exercise;
 use crate::components::panels::extras::Extras;
 use crate::components::panels::traffic_offer::TrafficOffer;
 use crate::components::player::cards::TrafficCards;
 use crate::components::player::lecture::lecture;
-use crate::components::player::luck::Luck;
+use crate::components::player::luck::LuckCheck;
 use crate::components::player::notices::notices;
 use crate::components::results::fixes::FixesTab;
 use crate::components::results::printed_round::PrintedRound;
 use crate::components::results::printed_still::PrintedStill;
-use crate::components::results::why::Why;
+use crate::components::results::why::WhyTab;
 use crate::components::sidebar::copies_fact::CopiesFact;
 use crate::components::stage;
 use crate::components::stage::traffic::TrafficStage;
@@ -94,7 +94,7 @@ pub enum LateView {
     AllModes,
     /// The cards that summarise live traffic.
     Cards,
-    /// Its buttons **Try** and **Why**.
+    /// The buttons **Try** and **Why** of live traffic.
     TrafficOffer,
     /// The note beside the replica count's slider: how many replicas may be down.
     CopiesFact,
@@ -123,7 +123,7 @@ pub enum LateView {
     /// Checks whether the user's change has helped only by luck.
     Luck,
     /// A context menu on the stage (the picture of the run): its owner, the owner's bounds, and the stage's width and height.
-    Menu(Whose, Rect, (f64, f64)),
+    Menu(MenuOwner, Rect, (f64, f64)),
     /// Says why playback has paused, and what the last change did.
     Notices,
     /// The panel's tab “How often”.
@@ -191,7 +191,7 @@ pub struct CommonFunctions {
     pub open_url: fn(&AppContext),
     /// The caption at the cursor, for a story or live traffic.
     pub caption: fn(&AppContext) -> Caption,
-    /// The time that a story's caption speaks of, if that is not the cursor's.
+    /// The time that a story's caption refers to, if that is not the cursor's.
     pub caption_time: fn(&AppContext) -> Option<CaptionTime>,
     /// Chooses the fix that the **Try** button suggests.
     pub suggest_fix: fn(Option<&Playground>, &dyn Run, &SceneIndex, Harm) -> Option<Remedy>,
@@ -222,7 +222,7 @@ static COMMON: CommonFunctions = CommonFunctions {
         LateView::Traffic => html! { <TrafficStage {app}/> },
         LateView::AllModes => html! { <AllModes {app}/> },
         LateView::Extras => html! { <Extras {app}/> },
-        LateView::StoryKnobs => per_tick(&app, RenderGroup::Text, told_knobs),
+        LateView::StoryKnobs => per_tick(&app, RenderGroup::Text, toolbar_knobs),
         _ => html! { <Translator {app}/> },
     },
     open_url: url_reader::open_url,
@@ -249,11 +249,11 @@ static TOOLS: ChunkFunctions = ChunkFunctions {
         LateView::Diagram => html! { <Diagram {app} group={RenderGroup::Diagram}/> },
         LateView::Exercise => html! { <Exercise {app} group={RenderGroup::Text}/> },
         LateView::Host => html! { <Host {app} group={RenderGroup::Player}/> },
-        LateView::Keys => html! { <Keys {app}/> },
+        LateView::Keys => html! { <HelpDialog {app}/> },
         LateView::Lecture => per_tick(&app, RenderGroup::Player, lecture),
-        LateView::Luck => html! { <Luck {app}/> },
+        LateView::Luck => html! { <LuckCheck {app}/> },
         LateView::Menu(owner, bounds, (width, height)) => html! {
-            <Menu {app} whose={*owner} beside={*bounds} width={*width} height={*height}/>
+            <Menu {app} owner={*owner} anchor={*bounds} width={*width} height={*height}/>
         },
         LateView::Page(Page::Glossary) => html! { <Glossary/> },
         LateView::PrintedStill if app.store().is_playground() => {
@@ -285,9 +285,9 @@ fn authoring() -> Result<ChunkFunctions, LoadError> {
             LateView::Fixes => html! { <FixesTab {app} group={RenderGroup::Text}/> },
             LateView::Page(Page::Write) => html! { <Write {app}/> },
             LateView::Share => html! { <Share {app}/> },
-            LateView::Knobs => per_tick(&app, RenderGroup::Text, knobs),
+            LateView::Knobs => per_tick(&app, RenderGroup::Text, settings_tab),
             LateView::Page(Page::Limits) => html! { <Limits/> },
-            LateView::Why => html! { <Why {app} group={RenderGroup::Text}/> },
+            LateView::Why => html! { <WhyTab {app} group={RenderGroup::Text}/> },
             _ => (TOOLS.render)(app, view),
         },
         serve_request: |name, request| match name {
@@ -316,7 +316,7 @@ fn surveys() -> Result<ChunkFunctions, LoadError> {
     Ok(ChunkFunctions {
         render: |app, view| match view {
             LateView::Designs => html! { <Designs {app}/> },
-            _ => html! { <Often {app}/> },
+            _ => html! { <HowOftenTab {app}/> },
         },
         serve_request: requests::serve_surveys,
         common: COMMON,

@@ -145,8 +145,11 @@ fn visible_recording() -> Option<SvgsvgElement> {
 /// What the cells of the recording's table of modes contain, row by row. Nothing once the recording is gone, or if it is not
 /// in the page's language.
 pub fn table_cells() -> Vec<Html> {
-    let document = platform::document().filter(|_| !text::language::is_translating());
-    let first = document.and_then(|document| document.query_selector(".still .mode-row").ok()?);
+    if text::language::is_translating() {
+        return Vec::new();
+    }
+    let first =
+        platform::document().and_then(|page| page.query_selector(".still .mode-row").ok()?);
     let rows = successors(first, Element::next_element_sibling);
     let cells = rows.flat_map(|row| {
         successors(row.first_element_child(), Element::next_element_sibling).skip(1)

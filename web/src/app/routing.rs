@@ -36,11 +36,11 @@ const RETURN_URL_KEY: &str = "replicascope.left-run";
 /// The key of the last URL of Compare's table.
 const TABLE_URL_KEY: &str = "replicascope.compare";
 
-/// How the user has come to Compare by its place in the site, and not by a link to a table.
+/// The circumstances in which the user has opened the Compare page from the site's navigation, and not by a link to a table.
 pub struct TableArrival {
-    /// Whether the table is one that they have made.
+    /// Whether the user has made the restored table themselves.
     pub is_own: bool,
-    /// The run that they have left, if its design may be of interest.
+    /// The run that the user has left, if the table may offer its settings as a new row.
     pub left_run: Option<Rc<PageState>>,
 }
 
@@ -203,7 +203,7 @@ pub fn url_follower() -> UrlFollower {
     URL_FOLLOWER.get()
 }
 
-/// Records that state.
+/// Records the state for which the synced URL was read or written.
 pub fn set_url_follower(follower: UrlFollower) {
     URL_FOLLOWER.set(follower);
 }
@@ -223,28 +223,28 @@ pub fn save_playground_url(url: &Fragment) {
     save_url(PLAYGROUND_URL_KEY, url);
 }
 
-/// If `url` is the plain URL of Compare, that of the table which the user had last. Otherwise `url` itself.
+/// Replaces Compare's plain URL by that of the user's last table, and records a [`TableArrival`]. Other URLs stay as they are.
 pub fn with_last_table(app: &AppContext, url: Fragment) -> Fragment {
     if url.place() != SitePlace::Compare || url.has_own_parts() {
         TABLE_ARRIVAL.take();
         return url;
     }
-    let own = platform::kept(TABLE_URL_KEY).filter(|url| !url.is_empty());
-    let own = own.map(|url| Fragment::read(&url));
-    let last = load_url(TABLE_URL_KEY)
+    let own_table = platform::kept(TABLE_URL_KEY).filter(|url| !url.is_empty());
+    let own_table = own_table.map(|url| Fragment::read(&url));
+    let last_table = load_url(TABLE_URL_KEY)
         .filter(|url| !url.is_empty())
-        .or(own.clone());
+        .or(own_table.clone());
     let store = app.store();
     let is_untouched = store.playground().is_some_and(|value| value.is_untouched());
     let has_design = !is_untouched && !store.shows_survey && !store.scenario.is_puzzle();
     TABLE_ARRIVAL.set(Some(TableArrival {
-        is_own: own.is_some() && own == last,
+        is_own: own_table.is_some() && own_table == last_table,
         left_run: has_design.then_some(store),
     }));
-    last.map_or(url.clone(), |last| url.moved_to(last.as_str()))
+    last_table.map_or(url.clone(), |last_table| url.moved_to(last_table.as_str()))
 }
 
-/// Takes what [`with_last_table`] has found out.
+/// Takes the arrival that [`with_last_table`] has recorded.
 pub fn take_table_arrival() -> Option<TableArrival> {
     TABLE_ARRIVAL.take()
 }

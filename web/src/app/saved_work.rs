@@ -91,7 +91,7 @@ impl Draft {
 
     /// Makes the text that was set aside last the current one. Repeated calls cycle through all texts.
     pub fn restore_previous_text(self) {
-        // `turned` rotates the list, so no text is lost.
+        // This rotates the list, so no text is lost.
         self.update(|tab_texts| drafts::turned(&self.with_other_tabs(tab_texts)));
     }
 

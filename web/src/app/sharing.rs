@@ -1,4 +1,6 @@
-//! Finds out what the page on the screen shares. A page whose URL does not say all tells it through [`use_shareable`].
+//! Determines what the Share dialog shares: the open run, or the content of a page.
+//!
+//! A page whose content is not all in its URL registers a provider with [`use_shareable`].
 
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -14,47 +16,50 @@ use crate::app::context::AppContext;
 use crate::app::url_writer;
 use crate::platform;
 
-type Offer = Rc<dyn Fn() -> Shareable>;
+type Provider = Rc<dyn Fn() -> Shareable>;
 
 thread_local! {
-    /// What the open page has offered.
-    static OFFER: RefCell<Option<Offer>> = const { RefCell::new(None) };
+    /// The provider that the open page has registered.
+    static PROVIDER: RefCell<Option<Provider>> = const { RefCell::new(None) };
 }
 
-/// Offers what a page shares, for as long as the page is there.
+/// Registers a provider of what the page shares, for as long as the component is mounted.
 #[hook]
 pub fn use_shareable<F: Fn() -> Shareable + 'static>(shareable: F) {
-    let offer: Offer = Rc::new(shareable);
+    let provider: Provider = Rc::new(shareable);
     use_effect(move || {
-        OFFER.set(Some(Rc::clone(&offer)));
-        // The next page may have made its offer already.
-        move || drop(OFFER.with_borrow_mut(|open| open.take_if(|open| Rc::ptr_eq(open, &offer))))
+        PROVIDER.set(Some(Rc::clone(&provider)));
+        // The next page may have registered its own provider already.
+        move || {
+            drop(PROVIDER.with_borrow_mut(|slot| slot.take_if(|open| Rc::ptr_eq(open, &provider))))
+        }
     });
 }
 
-/// What the page shares. In Write, `app` is the context of the text's run.
+/// Returns what the open page shares. In the editor, `app` is the context of the edited story's run.
 pub fn shareable(app: &AppContext) -> Shareable {
     let of_run = || {
         let address = |opening| url_writer::current_address(app, opening == Opening::Cursor);
         Shareable::of_run(&app.store(), url_writer::current_source(app), address)
     };
     let url = platform::fragment();
-    match (url.page(), OFFER.with_borrow(Option::clone)) {
+    match (url.page(), PROVIDER.with_borrow(Option::clone)) {
         (None, _) => of_run(),
         (Some(Page::Write), _) => of_run().in_editor(),
-        (Some(_), Some(offer)) => offer(),
+        (Some(_), Some(provider)) => provider(),
         (Some(_), None) => Shareable::Page(url),
     }
 }
 
-/// The theme that the URL asks for, and the language on the screen, unless a reader of this `story` would get that anyway.
+/// The theme and the language for a shared link. The language is omitted if it is the story's default and the URL names none.
 pub fn presentation(story: Option<&Scenario>) -> Presentation {
-    let (asked, _errors) = platform::fragment().shared();
-    let shown =
+    let (parameters, _errors) = platform::fragment().shared();
+    let shown_language =
         platform::document().and_then(|page| page.document_element()?.get_attribute("lang"));
-    let usual = story.and_then(of_story).unwrap_or(ENGLISH);
+    let default_language = story.and_then(of_story).unwrap_or(ENGLISH);
     Presentation {
-        theme: asked.theme,
-        language: shown.filter(|tag| asked.language.is_some() || tag != usual),
+        theme: parameters.theme,
+        language: shown_language
+            .filter(|tag| parameters.language.is_some() || tag != default_language),
     }
 }

@@ -28,7 +28,7 @@ use crate::app::chunks::{self, ToolFunctions};
 use crate::app::context::AppContext;
 use crate::app::{language, routing, story_list, url_writer};
 use crate::components::host;
-use crate::components::translator::in_wanted_language;
+use crate::components::translator::after_language_loaded;
 use crate::platform;
 
 thread_local! {
@@ -215,7 +215,7 @@ impl PendingRun {
     /// Calls `then` once the UI's translations have loaded or failed to, unless the user has navigated elsewhere by then.
     fn after_translations_load(self: &Rc<Self>, then: impl Fn(&Rc<Self>) + 'static) {
         let pending = Rc::clone(self);
-        in_wanted_language(&self.app, move || {
+        after_language_loaded(&self.app, move || {
             if pending.is_current() {
                 then(&pending);
             }
@@ -261,7 +261,7 @@ impl PendingRun {
             None => {}
         }
         // Showing a violation can choose its card, which is no click that Back should undo.
-        (app.player()).after_search(app.callback(|app| {
+        app.player().after_search(app.callback(|app| {
             routing::set_url_follower(UrlFollower::opened(&app.store()));
         }));
         self.report_problems(opened, notice);
@@ -360,7 +360,7 @@ fn report_page_url_errors(app: &AppContext, visit: Visit) {
     if visit.problems.is_empty() {
         return;
     }
-    in_wanted_language(app, {
+    after_language_loaded(app, {
         let app = app.clone();
         move || app.show_error(url_error_message(&visit, &[]).unwrap_or_default())
     });

@@ -1,4 +1,6 @@
-//! The table of all modes in all situations. A click on a cell plays a run with its result.
+//! The playground's view “All modes”: a table of every replication mode in every situation (a fault or a conflict).
+//!
+//! A click on a cell plays a run that shows the cell's result. A [`Column`] is one mode, even where it is displayed as a row.
 
 use app_logic::edit::playground::Click;
 use narration::quantity::wait_words;
@@ -13,14 +15,14 @@ use crate::components::widgets::derived::use_derived;
 use crate::platform;
 use crate::platform::observers::use_size;
 
-/// In a narrower place, the modes are the rows. In pixels.
-const WIDE_MIN: f64 = 680.0;
+/// Below this width, the table is transposed, so that the modes are the rows.
+const WIDE_LAYOUT_MIN_PX: f64 = 680.0;
 
 /// The table, with its headline.
 #[component]
 pub fn AllModes(props: &AppProps) -> Html {
-    let (app, area) = (&props.app, use_node_ref());
-    let (width, _) = use_size(&area, |_| ());
+    let (app, container) = (&props.app, use_node_ref());
+    let (width, _) = use_size(&container, |_| ());
     let selection = app.store().selection.clone();
     let derived = use_derived(app, move |playground| {
         ModeTable::of(playground, &selection.shown_modes(playground.setup.mode))
@@ -30,9 +32,9 @@ pub fn AllModes(props: &AppProps) -> Html {
         .filter(|(_, is_current)| *is_current)
         .and_then(|(table, _)| table.headline(&app.store().rates));
     let is_outdated = derived.as_ref().is_some_and(|(_, is_current)| !is_current);
-    let compare = format!("#{}", platform::fragment().moved_to("compare"));
+    let compare_href = format!("#{}", platform::fragment().moved_to("compare"));
     html! {
-        <div class={classes!("all-modes", is_outdated.then_some("outdated"))} ref={area} aria-busy={headline.is_none().to_string()}>
+        <div class={classes!("all-modes", is_outdated.then_some("outdated"))} ref={container} aria-busy={headline.is_none().to_string()}>
             if let Some((table, _)) = &derived {
                 <div class="caption">
                     if !routing::is_embedded() { { activities(app) } }
@@ -40,31 +42,31 @@ pub fn AllModes(props: &AppProps) -> Html {
                     <p>{ tr!("Choose a cell to watch it. Reads go to any copy, unless a cell says otherwise.") }</p>
                 </div>
                 <table aria-label={tr!("All modes")}>
-                    if width < WIDE_MIN { { by_mode(app, table) } } else { { by_situation(app, table) } }
+                    if width < WIDE_LAYOUT_MIN_PX { { narrow_layout(app, table) } } else { { wide_layout(app, table) } }
                 </table>
                 <p>
                     { tr!("✓ is guaranteed. (✓) never went wrong in {runs} runs.", runs = if table.activity == Activity::Live { live::SEEDS } else { payment::SEEDS }) }{ " " }
                     <span>{ table.caveat.clone() }</span>{ " " }
-                    <a href={compare} target={routing::is_embedded().then_some("_blank")} rel="noopener">{ tr!("Compare real systems over many runs") }</a>
+                    <a href={compare_href} target={routing::is_embedded().then_some("_blank")} rel="noopener">{ tr!("Compare real systems over many runs") }</a>
                 </p>
             }
         </div>
     }
 }
 
-fn by_situation(app: &AppContext, table: &ModeTable) -> Html {
+fn wide_layout(app: &AppContext, table: &ModeTable) -> Html {
     html! {
         <>
             <thead><tr><td></td>for column in &table.columns { <th scope="col">{ &column.name }</th> }</tr></thead>
             <tbody>
                 <tr>
                     <th scope="row">{ tr!("Alice waits") }<small>{ tr!("until she hears “done”") }</small></th>
-                    for column in &table.columns { <td>{ wait(app, table, column, Column::write_wait_us) }</td> }
+                    for column in &table.columns { <td>{ latency_bar(app, table, column, Column::write_wait_us) }</td> }
                 </tr>
                 if table.activity == Activity::Live {
                     <tr class="reader-waits">
                         <th scope="row">{ tr!("A read waits") }</th>
-                        for column in &table.columns { <td>{ wait(app, table, column, Column::read_wait_us) }</td> }
+                        for column in &table.columns { <td>{ latency_bar(app, table, column, Column::read_wait_us) }</td> }
                     </tr>
                 }
                 for situation in Situation::ALL {
@@ -78,7 +80,7 @@ fn by_situation(app: &AppContext, table: &ModeTable) -> Html {
     }
 }
 
-fn by_mode(app: &AppContext, table: &ModeTable) -> Html {
+fn narrow_layout(app: &AppContext, table: &ModeTable) -> Html {
     html! {
         <>
             <thead><tr><td></td>for situation in Situation::ALL { <th scope="col">{ scene_name(situation.scene()) }</th> }</tr></thead>
@@ -87,7 +89,7 @@ fn by_mode(app: &AppContext, table: &ModeTable) -> Html {
                     // The name of a preset is too long for the first column.
                     if column.is_preset { <tr aria-hidden="true"><th colspan="6">{ &column.name }</th></tr> }
                     <tr>
-                        <th scope="row"><div class={column.is_preset.then_some("unseen")}>{ &column.name }</div>{ wait(app, table, column, Column::write_wait_us) }</th>
+                        <th scope="row"><div class={column.is_preset.then_some("unseen")}>{ &column.name }</div>{ latency_bar(app, table, column, Column::write_wait_us) }</th>
                         for situation in Situation::ALL { { cell(app, column, situation) } }
                     </tr>
                 }
@@ -96,33 +98,33 @@ fn by_mode(app: &AppContext, table: &ModeTable) -> Html {
     }
 }
 
-/// How long a request takes while nothing fails, with a bar. All bars are shares of the longest write.
-fn wait(
+/// The latency of a request while nothing fails, with a bar. Bars are scaled to the slowest write.
+fn latency_bar(
     app: &AppContext,
     table: &ModeTable,
     column: &Column,
     wait_us: fn(&Column, &RateCache) -> Option<u64>,
 ) -> Html {
     let rates = &app.store().rates;
-    let Some(own_us) = wait_us(column, rates) else {
+    let Some(latency_us) = wait_us(column, rates) else {
         return Html::default();
     };
     let longest_us = table
         .columns
         .iter()
         .filter_map(|other| other.write_wait_us(rates))
-        .fold(own_us.max(1), u64::max);
+        .fold(latency_us.max(1), u64::max);
     html! {
         <span>
-            { wait_words(own_us) }
-            <svg aria-hidden="true"><rect width={format!("{}%", 100 * own_us / longest_us)} height="100%" rx="3"/></svg>
+            { wait_words(latency_us) }
+            <svg aria-hidden="true"><rect width={format!("{}%", 100 * latency_us / longest_us)} height="100%" rx="3"/></svg>
         </span>
     }
 }
 
 fn cell(app: &AppContext, column: &Column, situation: Situation) -> Html {
     let Some((summary, note)) = column.cell(situation, &app.store().rates) else {
-        // If it is measured, all its runs have reached a limit.
+        // Empty while the cell is being measured. A dash means that all its runs have reached a limit.
         return html! { <td>{ column.is_flawless(situation, &app.store().rates).map(|_| "–") }</td> };
     };
     let mode = column.playground.setup.mode;

@@ -1,5 +1,6 @@
-//! A figure: caption, stage or diagram, and player. A page can have several, because no figure uses
-//! global state.
+//! The main view of one run: its caption, the stage (the animated picture) or the diagram, and the player's controls.
+//!
+//! The run is a story (a hand-written scenario) or the playground's. A page can have several figures, as none uses global state.
 
 use playground::Setup;
 use text::tr;
@@ -12,43 +13,41 @@ use crate::components::panels::activities::activities;
 use crate::components::panels::lamps::lamps;
 use crate::components::panels::offer::Offer;
 use crate::components::player::transport;
-use crate::components::results::paper::on_paper;
+use crate::components::results::paper::printed_verdicts;
 use crate::components::stage::announce::Announce;
 use crate::components::stage::caption::caption;
-use crate::components::stage::sight::use_sight;
+use crate::components::stage::sight::use_picture_size;
 use crate::components::stage::{Stage, text_alternative};
 use crate::components::widgets::after_sliding::after_sliding;
 use crate::components::widgets::per_tick::per_tick;
 use crate::platform;
 use app_logic::store::RunPicture;
 
-/// The properties of a figure.
 #[derive(PartialEq, Properties)]
 pub struct Props {
-    /// The context.
     pub app: AppContext,
-    /// Whether it is small. Then a story has no lamps.
+    /// Whether the figure is compact. A story then has no lamps (the indicators of its consistency guarantees).
     #[prop_or_default]
     pub is_small: bool,
 }
 
-/// Everything about one run that the visitor watches.
+/// Everything about one run that the user watches.
 #[component]
 pub fn Figure(props: &Props) -> Html {
-    let app = &props.app;
-    // Until the story of an address has loaded, the playground only stands in for it.
-    let has_rates = app.store().is_playground()
-        && (app.store().revision > 0 || routing::is_default_playground());
-    // The figure of a story is about that story's promise alone.
-    let has_lamps = !app.store().is_playground() && !props.is_small;
-    let has_extras = app.store().tried_setup.is_some()
-        || (app.store().playground()).is_some_and(|playground| {
+    let (app, store) = (&props.app, props.app.store());
+    // Violation rates are measured only for the playground, and not while it is a placeholder for a story that is loading.
+    let has_rates =
+        store.is_playground() && (store.revision > 0 || routing::is_default_playground());
+    // A compact figure is only about its story's own guarantee.
+    let has_lamps = !store.is_playground() && !props.is_small;
+    let has_extras = store.tried_setup.is_some()
+        || store.playground().is_some_and(|playground| {
             !playground.extras.is_empty() || !playground.actions.is_empty()
         });
-    // The text around a figure with chosen controls says what it is about.
-    let has_subject = app.store().is_playground() && app.store().selection.controls.is_none();
-    // The full playground prints what is on the screen.
-    let has_still = props.is_small || !app.store().is_playground();
+    // If an author has chosen the controls, the host page says what the figure is about.
+    let has_subject = store.is_playground() && store.selection.controls.is_none();
+    // The full playground prints what is on the screen. Other figures print a still picture.
+    let prints_still = props.is_small || !store.is_playground();
     html! {
         <section class="figure" role={routing::section_role()} aria-label={tr!("The run")}>
             if app.store().picture == RunPicture::AllModes {
@@ -74,12 +73,12 @@ pub fn Figure(props: &Props) -> Html {
             if has_extras { <Late app={app.clone()} view={LateView::Extras}/> }
             { per_tick(app, RenderGroup::Player, transport) }
             if has_rates { <Late app={app.clone()} view={LateView::Measurer}/> }
-            if has_still {
+            if prints_still {
                 { after_sliding(app, |app| html! { <Late {app} view={LateView::PrintedStill}/> }) }
             }
             if !platform::is_framed() {
                 // A frame is printed with its height on the screen, so it has no room for the verdicts.
-                { after_sliding(app, |app| per_tick(&app, RenderGroup::Promises, on_paper)) }
+                { after_sliding(app, |app| per_tick(&app, RenderGroup::Promises, printed_verdicts)) }
             }
             { after_sliding(app, |app| html! {
                 <>
@@ -91,13 +90,13 @@ pub fn Figure(props: &Props) -> Html {
     }
 }
 
-/// The diagram in the stage's place and size. Screen readers still get the stage in words.
+/// The diagram, in the stage's position and size. Screen readers still get the description of the stage.
 #[component]
 fn DiagramInPlace(props: &AppProps) -> Html {
-    let (app, area) = (&props.app, use_node_ref());
-    use_sight(app, &area);
+    let (app, container) = (&props.app, use_node_ref());
+    use_picture_size(app, &container);
     html! {
-        <div class="stage with-diagram" ref={area}>
+        <div class="stage with-diagram" ref={container}>
             <Late app={app.clone()} view={LateView::Diagram}/>
             { text_alternative(app) }
         </div>

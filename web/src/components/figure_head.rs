@@ -1,4 +1,4 @@
-//! The head of an embedded figure: its title, the button for full screen, and the link to the whole page.
+//! The header of an embedded figure: its title, the full-screen button, and the link to the full app.
 
 use text::tr;
 use web_sys::{Document, Element};
@@ -10,17 +10,17 @@ use crate::components::panels::activities::activities;
 use crate::platform;
 use crate::platform::listeners::use_listener;
 
-const CORNERS_OUT: &str = "M1 5V1h4M9 1h4v4M13 9v4H9M5 13H1V9";
-const CORNERS_IN: &str = "M1 5h4V1M9 1v4h4M13 9H9v4M5 13V9H1";
+const ENTER_FULL_SCREEN_ICON: &str = "M1 5V1h4M9 1h4v4M13 9v4H9M5 13H1V9";
+const LEAVE_FULL_SCREEN_ICON: &str = "M1 5h4V1M9 1v4h4M13 9H9v4M5 13V9H1";
 
-/// The head. It is empty if the figure could not be opened.
+/// The header. It is empty if the figure could not be opened.
 pub fn figure_head(app: &AppContext) -> Html {
     html! {
         <@{routing::landmark_tag("header")} class="head-row">
             if routing::figure_error(app).is_none() {
                 <h1>{ text::language::title(&app.store().scenario.title) }</h1>
                 { activities(app) }
-                <a class="quiet" href={routing::full_app_href(app)} onclick={updates_link(app, routing::full_app_href)} target="_blank" rel="noopener">{ tr!("Open in Replicascope") }</a>
+                <a class="quiet" href={routing::full_app_href(app)} onclick={refresh_href(app, routing::full_app_href)} target="_blank" rel="noopener">{ tr!("Open in Replicascope") }</a>
                 <FullScreen app={app.clone()}/>
             }
         </@>
@@ -31,25 +31,25 @@ pub fn figure_head(app: &AppContext) -> Html {
 /// figure in a tab of its own.
 #[component]
 fn FullScreen(props: &AppProps) -> Html {
-    let render = use_force_update();
+    let rerender = use_force_update();
     use_listener(platform::document, "fullscreenchange", move |_| {
-        render.force_update()
+        rerender.force_update()
     });
     let Some(document) = platform::document() else {
         return Html::default();
     };
-    let (name, corners) = if document.fullscreen_element().is_some() {
-        (tr!("Leave full screen"), CORNERS_IN)
+    let (name, icon_path) = if document.fullscreen_element().is_some() {
+        (tr!("Leave full screen"), LEAVE_FULL_SCREEN_ICON)
     } else {
-        (tr!("Full screen"), CORNERS_OUT)
+        (tr!("Full screen"), ENTER_FULL_SCREEN_ICON)
     };
-    let icon = html! { <svg width="14" height="14" viewBox="0 0 14 14" aria-hidden="true"><path d={corners}/></svg> };
+    let icon = html! { <svg width="14" height="14" viewBox="0 0 14 14" aria-hidden="true"><path d={icon_path}/></svg> };
     let own_url = |_: &AppContext| format!("#{}", platform::fragment());
     html! {
         if document.fullscreen_enabled() {
             <button type="button" class="full-screen" aria-label={name} title={name} onclick={move |_| toggle_full_screen(&document)}>{ icon }</button>
         } else if platform::is_framed() {
-            <a class="full-screen" aria-label={name} title={name} href={own_url(&props.app)} onclick={updates_link(&props.app, own_url)} target="_blank" rel="noopener">{ icon }</a>
+            <a class="full-screen" aria-label={name} title={name} href={own_url(&props.app)} onclick={refresh_href(&props.app, own_url)} target="_blank" rel="noopener">{ icon }</a>
         }
     }
 }
@@ -64,7 +64,7 @@ fn toggle_full_screen(document: &Document) {
 }
 
 /// Gives a link its current target as it is clicked, because the URL follows the run with a delay.
-fn updates_link(app: &AppContext, target: fn(&AppContext) -> String) -> Callback<MouseEvent> {
+fn refresh_href(app: &AppContext, target: fn(&AppContext) -> String) -> Callback<MouseEvent> {
     let app = app.clone();
     Callback::from(move |event: MouseEvent| {
         routing::write_url(&app);

@@ -1,4 +1,6 @@
-//! The page around a figure: it hears what happens here, and can ask for things. [`app_logic::links::host`] knows the words.
+//! The `postMessage` bridge between an embedded figure and its host page (the page around the iframe).
+//!
+//! The figure posts [`HostEvent`]s and executes [`HostRequest`]s. [`app_logic::links::host`] defines their format.
 
 use app_logic::edit::common::change_setting_for_host;
 use app_logic::knobs::KnobChange;
@@ -26,28 +28,28 @@ use crate::platform::observers::use_height;
 use crate::workers::fixes::FixWorker;
 use app_logic::store::RunPicture;
 
-/// Nothing that one sees.
+/// Reports the figure's height, errors and progress to the host, and listens to its requests. Renders nothing.
 #[component]
 pub fn Host(props: &TickProps) -> Html {
     let app = &use_ticks(&props.app, props.group);
     use_effect_with(wanted_height(app), |wanted| {
         if let Some(wanted) = *wanted {
-            ask_for(wanted);
+            request_height(wanted);
         }
     });
-    let measured = app.clone();
-    use_height(".app", move |height| match wanted_height(&measured) {
-        Some(wanted) => ask_for(wanted),
+    let observed_app = app.clone();
+    use_height(".app", move |height| match wanted_height(&observed_app) {
+        Some(wanted) => request_height(wanted),
         None => say(&HostEvent::Resize {
             height: height.ceil() as u32,
         }),
     });
-    use_listener(web_sys::window, "keydown", pass_on_page_keys);
+    use_listener(web_sys::window, "keydown", forward_page_keys);
     let attempt = use_attempt();
     {
         let (app, attempt) = (app.clone(), attempt.clone());
         use_listener(web_sys::window, "message", move |event| {
-            hear(&app, &attempt, event);
+            handle_message(&app, &attempt, event);
         });
     }
     let address = use_memo(app.run().generation, |_| {
@@ -58,14 +60,14 @@ pub fn Host(props: &TickProps) -> Html {
         };
         start.to_string()
     });
-    let told = use_mut_ref(HostState::default);
+    let reported = use_mut_ref(HostState::default);
     let failure = routing::figure_error(app);
     use_effect_with(failure.clone(), |failure| {
         if let Some(text) = failure.clone() {
             say(&HostEvent::Error { text });
         }
     });
-    // Else what the address names is on its way.
+    // Until then, the URL's story is still loading.
     let is_ready = app.store().revision > 0 || routing::is_default_playground();
     {
         let app = app.clone();
@@ -73,7 +75,7 @@ pub fn Host(props: &TickProps) -> Html {
             if *is_ready {
                 platform::early_messages()
                     .iter()
-                    .for_each(|event| hear(&app, &attempt, event));
+                    .for_each(|event| handle_message(&app, &attempt, event));
             }
         });
     }
@@ -81,12 +83,12 @@ pub fn Host(props: &TickProps) -> Html {
         return Html::default();
     }
     let has_ended = app.run().end_reason().is_some();
-    let news = app.with(|run, _| told.borrow_mut().news(run, &address, has_ended));
-    news.iter().for_each(say);
+    let events = app.with(|run, _| reported.borrow_mut().news(run, &address, has_ended));
+    events.iter().for_each(say);
     Html::default()
 }
 
-/// A run fills its frame, so its own height says nothing. `None` for a page or an error, which are as high as their text.
+/// The height to ask the host for. A run fills any iframe, so it can't be measured. `None` for a page or an error, which can.
 fn wanted_height(app: &AppContext) -> Option<FigureHeight> {
     let store = app.store();
     let is_run = platform::fragment().page().is_none() && routing::figure_error(app).is_none();
@@ -95,20 +97,20 @@ fn wanted_height(app: &AppContext) -> Option<FigureHeight> {
         .then(|| FigureHeight::of(is_exercise, store.comparison.is_some()))
 }
 
-fn ask_for(wanted: FigureHeight) {
+fn request_height(wanted: FigureHeight) {
     let height = wanted.at(platform::window_size().0);
     say(&HostEvent::Resize { height });
 }
 
 /// A presenter's remote sends Page Down and Page Up. They are for the slides, whatever has the focus in the figure.
-fn pass_on_page_keys(event: &Event) {
+fn forward_page_keys(event: &Event) {
     let pressed = event.unchecked_ref::<KeyboardEvent>();
     let key = pressed.key();
     if routing::is_embedded()
         && matches!(&*key, "PageDown" | "PageUp")
         && !platform::is_shortcut(pressed)
     {
-        // They would change a setting. Elsewhere, they still scroll the page.
+        // In a form control, these keys would change a setting. Elsewhere, they still scroll the page.
         if platform::around(event, "input, select").is_some() {
             event.prevent_default();
         }
@@ -116,18 +118,18 @@ fn pass_on_page_keys(event: &Event) {
     }
 }
 
-/// Does what a message asks for, or says why not.
-fn hear(app: &AppContext, attempt: &FixWorker<Attempt>, event: &Event) {
-    if let Some(Err(text)) = heard(event).map(|request| grant(app, attempt, request?)) {
+/// Executes the request in a message, or posts an error to the host.
+fn handle_message(app: &AppContext, attempt: &FixWorker<Attempt>, event: &Event) {
+    if let Some(Err(text)) = parse_request(event).map(|request| execute(app, attempt, request?)) {
         say(&HostEvent::Error { text });
     }
 }
 
-/// What the page around this one asks for. Nobody else is listened to.
-fn heard(event: &Event) -> Option<Result<HostRequest, String>> {
+/// Parses a message from the host. `None` for any other sender, and for a message that is not JSON or is too long.
+fn parse_request(event: &Event) -> Option<Result<HostRequest, String>> {
     let event = event.unchecked_ref::<MessageEvent>();
-    let around = platform::around_the_page()?;
-    if !Object::is(&event.source()?.into(), &around) {
+    let host_window = platform::around_the_page()?;
+    if !Object::is(&event.source()?.into(), &host_window) {
         return None;
     }
     // Other scripts send anything, such as objects that contain themselves. Only text has a size that can be limited.
@@ -135,13 +137,13 @@ fn heard(event: &Event) -> Option<Result<HostRequest, String>> {
     (text.len() <= MAX).then(|| read(&text))?
 }
 
-fn grant(
+fn execute(
     app: &AppContext,
     attempt: &FixWorker<Attempt>,
     request: HostRequest,
 ) -> Result<(), String> {
-    if let Some(why) =
-        routing::figure_error(app).filter(|_| !matches!(request, HostRequest::Theme(_)))
+    if let Some(why) = routing::figure_error(app)
+        && !matches!(request, HostRequest::Theme(_))
     {
         return Err(why);
     }
@@ -151,21 +153,22 @@ fn grant(
         HostRequest::Pause => app.pause(),
         HostRequest::Picture => {
             let app = app.clone();
-            let parts = match app.store().picture {
+            let selector = match app.store().picture {
                 RunPicture::Diagram if app.store().comparison.is_none() => {
                     picture::DIAGRAM_SELECTOR
                 }
                 _ => picture::STAGE_SELECTOR,
             };
-            // By then the page shows what was asked for before.
-            let drawn =
-                move || match picture::export_svg(&app, parts, picture::ExportOptions::of_url()) {
+            // The export waits for a timer, so that the page has rendered the earlier requests.
+            let export =
+                move || match picture::export_svg(&app, selector, picture::ExportOptions::of_url())
+                {
                     Ok(svg) => say(&HostEvent::Picture { svg }),
                     Err(_) => say(&HostEvent::Error {
                         text: "there is no picture of this page".to_owned(),
                     }),
                 };
-            Timeout::new(0, drawn).forget();
+            Timeout::new(0, export).forget();
         }
         HostRequest::Seek(at) => app.pause_at(at),
         HostRequest::SeekBroken => app.next_violation(),
@@ -185,12 +188,12 @@ fn grant(
     Ok(())
 }
 
-/// Tells the page around this one, if there is any.
+/// Posts an event to the host page, if there is one.
 pub fn say(event: &HostEvent) {
     // Host pages get plain objects, numbers and `null`.
     let message = event.message().serialize(&Serializer::json_compatible());
-    if let Some((around, message)) = platform::around_the_page().zip(message.ok()) {
-        // It says nothing that is secret, and can't know who is around it.
-        let _ = around.post_message(&message, "*");
+    if let Some((host_window, message)) = platform::around_the_page().zip(message.ok()) {
+        // Any origin may receive it: no event is secret, and the host's origin is unknown.
+        let _ = host_window.post_message(&message, "*");
     }
 }

@@ -1,4 +1,4 @@
-//! The panel beside the stage, with one tab open at a time. On a phone it is a sheet below the stage.
+//! The side panel, with the tabs Settings, Why, Fixes and How often. On a phone it is a sheet below the stage.
 
 use text::tr;
 use yew::prelude::*;
@@ -8,13 +8,13 @@ use crate::app::context::{AppContext, AppProps};
 use crate::platform;
 use app_logic::store::PanelTab;
 
-const OPEN_TAB: &str = ".inspector [aria-selected=true]";
+const OPEN_TAB_SELECTOR: &str = ".inspector [aria-selected=true]";
 
-/// The tabs, and the open one. Beside the designs of “Compare”, only the settings have a meaning.
+/// The tab bar, and the content of the open tab. The Compare page has only the tab Settings.
 #[component]
 pub fn Inspector(props: &AppProps) -> Html {
     let (app, store) = (&props.app, props.app.store());
-    use_effect_with(store.panel, |_| platform::focus_on(OPEN_TAB));
+    use_effect_with(store.panel, |_| platform::focus_on(OPEN_TAB_SELECTOR));
     let Some(open) = store.panel else {
         return Html::default();
     };
@@ -27,7 +27,7 @@ pub fn Inspector(props: &AppProps) -> Html {
     let onkeydown = {
         let app = app.clone();
         Callback::from(move |event: KeyboardEvent| {
-            if let Some(tab) = tab_for(&event.key(), tabs, open) {
+            if let Some(tab) = tab_for_key(&event.key(), tabs, open) {
                 event.prevent_default();
                 app.show_panel(Some(tab));
             }
@@ -37,11 +37,11 @@ pub fn Inspector(props: &AppProps) -> Html {
         <>
             <div class="inspector-head">
                 <div role="tablist" aria-label={tr!(context: "at the side of the page", "Panel")} {onkeydown}>
-                    for tab in tabs { { button(app, *tab, *tab == open) } }
+                    for tab in tabs { { tab_button(app, *tab, *tab == open) } }
                 </div>
                 <button type="button" class="quiet icon" aria-label={tr!("Close the panel")} onclick={app.callback(|app: &AppContext| app.show_panel(None))}>{ "✕" }</button>
             </div>
-            // It scrolls, and may contain nothing that takes the focus. With a key, each tab begins at its top.
+            // The body is focusable, because it scrolls and may have no controls. The loop gives it a key, so each tab starts at its top.
             for tab in [open] {
                 <div key={tab as usize} class="inspector-body" role="tabpanel" aria-label={tab.title()} tabindex="0">{ content(app, tab) }</div>
             }
@@ -49,7 +49,7 @@ pub fn Inspector(props: &AppProps) -> Html {
     }
 }
 
-fn button(app: &AppContext, tab: PanelTab, is_open: bool) -> Html {
+fn tab_button(app: &AppContext, tab: PanelTab, is_open: bool) -> Html {
     html! {
         <button
             type="button"
@@ -61,17 +61,17 @@ fn button(app: &AppContext, tab: PanelTab, is_open: bool) -> Html {
     }
 }
 
-/// The tab to which a key leads.
-fn tab_for(key: &str, tabs: &[PanelTab], open: PanelTab) -> Option<PanelTab> {
-    let place = tabs.iter().position(|tab| *tab == open)?;
-    let place = match key {
-        "ArrowRight" => place + 1,
-        "ArrowLeft" => place + tabs.len() - 1,
+/// The tab that a key press selects.
+fn tab_for_key(key: &str, tabs: &[PanelTab], open: PanelTab) -> Option<PanelTab> {
+    let index = tabs.iter().position(|tab| *tab == open)?;
+    let index = match key {
+        "ArrowRight" => index + 1,
+        "ArrowLeft" => index + tabs.len() - 1,
         "Home" => 0,
         "End" => tabs.len() - 1,
         _ => return None,
     };
-    Some(tabs[place % tabs.len()])
+    Some(tabs[index % tabs.len()])
 }
 
 fn content(app: &AppContext, tab: PanelTab) -> Html {

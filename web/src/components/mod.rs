@@ -1,4 +1,4 @@
-//! The parts of the page, one in each file. Each gets a context, draws the context's state and calls its verbs.
+//! The Yew components and view functions of the app. Most take an `AppContext`, render its state, and call its methods.
 
 pub mod all_modes;
 pub mod designs;

@@ -8,14 +8,14 @@ use crate::pages::heading;
 use crate::platform;
 
 thread_local! {
-    /// The title with which the page has come.
-    static SITE: Option<String> = platform::document().map(|document| document.title());
+    /// The document's title at startup.
+    static SITE_TITLE: Option<String> = platform::document().map(|document| document.title());
 }
 
-/// Puts the name of what the address shows before the title of the site. It draws nothing.
+/// Puts the name of the open page or story before the site's title. Renders nothing.
 #[component]
 pub fn Title(props: &AppProps) -> Html {
-    let site = SITE.with(|site| Some(tr(site.as_ref()?).to_owned()));
+    let site = SITE_TITLE.with(|site| Some(tr(site.as_ref()?).to_owned()));
     let store = props.app.store();
     let name = match platform::fragment().page() {
         Some(page) => Some(heading(page)),

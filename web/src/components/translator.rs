@@ -1,4 +1,4 @@
-//! Loads the catalogue of the page's language, and has the page drawn again in that language.
+//! Loads the translation catalogue of the requested language, and renders the page again in that language.
 
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -12,36 +12,39 @@ use crate::app::context::{AppContext, AppProps};
 use crate::app::language::{increment_change_count, requested_tag};
 use crate::platform;
 
-/// The catalogue for a language. English needs none.
-type Found = Result<Option<&'static Catalogue>, String>;
+/// The catalogue of a language, or why it did not load. English needs none.
+type LoadResult = Result<Option<&'static Catalogue>, String>;
 
 thread_local! {
-    /// The catalogues that have been read, by their paths. They stay, because the page may still have their texts.
-    static READ: RefCell<Vec<(String, &'static Catalogue)>> = const { RefCell::new(Vec::new()) };
+    /// The loaded catalogues, by path. They are never freed, because the page may still borrow their texts.
+    static LOADED: RefCell<Vec<(String, &'static Catalogue)>> = const { RefCell::new(Vec::new()) };
 }
 
-/// Keeps the page in the language that is wanted. It draws only the error of a bad or missing catalogue.
+/// Keeps the page in the requested language. Renders only the error of a bad or missing catalogue.
 #[component]
 pub fn Translator(props: &AppProps) -> Html {
     let error = use_state_eq(|| None::<String>);
     {
         let (app, error) = (props.app.clone(), error.setter());
         use_effect_with(requested_tag(&app), move |tag| {
-            let asked = tag.clone();
-            // The page may want another language before this one has come.
-            let wait = Rc::new(());
-            let is_awaited = Rc::downgrade(&wait);
-            let heard = Callback::from(move |found: Found| {
-                if is_awaited.strong_count() > 0 {
-                    error.set(found.as_ref().err().cloned());
-                    speak(&app, found.ok().flatten().map(|found| (&*asked, found)));
+            let requested = tag.clone();
+            // The effect's cleanup drops the guard, so that the result is ignored if another language is requested meanwhile.
+            let guard = Rc::new(());
+            let weak_guard = Rc::downgrade(&guard);
+            let on_loaded = Callback::from(move |result: LoadResult| {
+                if weak_guard.strong_count() > 0 {
+                    error.set(result.as_ref().err().cloned());
+                    let catalogue = result.ok().flatten();
+                    switch_language(&app, catalogue.map(|catalogue| (&*requested, catalogue)));
                 }
             });
             match text::language::catalogues_for(tag) {
-                Ok(names) => find(names.into_iter().map(str::to_owned).collect(), heard),
-                Err(why) => heard.emit(Err(format!("The story’s language is “{tag}”, but {why}."))),
+                Ok(names) => load_first(names.into_iter().map(str::to_owned).collect(), on_loaded),
+                Err(why) => {
+                    on_loaded.emit(Err(format!("The story’s language is “{tag}”, but {why}.")))
+                }
             }
-            move || drop(wait)
+            move || drop(guard)
         });
     }
     let Some(why) = &*error else {
@@ -59,80 +62,77 @@ pub fn Translator(props: &AppProps) -> Html {
     }
 }
 
-/// Calls `open` once the page is in the language that is wanted, or can't be. So what a link names gets its name in that
-/// language. [`Translator`] says what has gone wrong.
-pub fn in_wanted_language(app: &AppContext, open: impl Fn() + 'static) {
+/// Calls `then` once the requested language is in use, or has failed to load. So what a link opens gets its name in that
+/// language. [`Translator`] reports any error.
+pub fn after_language_loaded(app: &AppContext, then: impl Fn() + 'static) {
     let (app, tag) = (app.clone(), requested_tag(app));
     let Ok(names) = text::language::catalogues_for(&tag) else {
-        return open();
+        return then();
     };
     let names = names.into_iter().map(str::to_owned).collect();
-    let heard = Callback::from(move |found: Found| {
-        if let Ok(found) = found
+    let on_loaded = Callback::from(move |result: LoadResult| {
+        if let Ok(catalogue) = result
             && requested_tag(&app) == tag
         {
-            speak(&app, found.map(|found| (&*tag, found)));
+            switch_language(&app, catalogue.map(|catalogue| (&*tag, catalogue)));
         }
-        open();
+        then();
     });
-    find(names, heard);
+    load_first(names, on_loaded);
 }
 
-/// Reads the first of these catalogues that the site has. There is at least one name.
-fn find(mut names: Vec<String>, heard: Callback<Found>) {
+/// Loads the first of these catalogues that the site has. There is at least one name.
+fn load_first(mut names: Vec<String>, on_loaded: Callback<LoadResult>) {
     if names.last().is_some_and(|name| name == ENGLISH) {
-        return heard.emit(Ok(None));
+        return on_loaded.emit(Ok(None));
     }
     let path = format!("languages/{}.json", names.remove(0));
-    if let Some(known) = known(&path) {
-        return heard.emit(Ok(Some(known)));
+    if let Some(catalogue) = cached(&path) {
+        return on_loaded.emit(Ok(Some(catalogue)));
     }
-    let file = path.clone();
-    let read = Callback::from(move |bytes: Option<Vec<u8>>| {
+    let request_path = path.clone();
+    let on_read = Callback::from(move |bytes: Option<Vec<u8>>| {
         match bytes {
-        Some(bytes) => heard.emit(keep(&path, &bytes)),
-        None if names.is_empty() => heard.emit(Err(format!(
+        Some(bytes) => on_loaded.emit(parse_and_cache(&path, &bytes)),
+        None if names.is_empty() => on_loaded.emit(Err(format!(
             "The page stays English, because {path} did not load. Check that the site has this language, and your connection."
         ))),
-        None => find(names.clone(), heard.clone()),
+        None => load_first(names.clone(), on_loaded.clone()),
     }
     });
-    platform::read_file_bytes(&file, read);
+    platform::read_file_bytes(&request_path, on_read);
 }
 
-fn known(path: &str) -> Option<&'static Catalogue> {
-    READ.with_borrow(|read| Some(read.iter().find(|(each, _)| each == path)?.1))
+fn cached(path: &str) -> Option<&'static Catalogue> {
+    LOADED.with_borrow(|loaded| Some(loaded.iter().find(|(key, _)| key == path)?.1))
 }
 
-fn keep(path: &str, bytes: &[u8]) -> Found {
-    if let Some(known) = known(path) {
-        return Ok(Some(known));
+fn parse_and_cache(path: &str, bytes: &[u8]) -> LoadResult {
+    if let Some(catalogue) = cached(path) {
+        return Ok(Some(catalogue));
     }
-    let refused = |why| format!("The page stays English, because {path} can’t be used: {why}.");
-    let catalogue = &*Box::leak(Box::new(Catalogue::read(bytes).map_err(refused)?));
-    READ.with_borrow_mut(|read| read.push((path.to_owned(), catalogue)));
+    let to_message = |why| format!("The page stays English, because {path} can’t be used: {why}.");
+    let catalogue = &*Box::leak(Box::new(Catalogue::read(bytes).map_err(to_message)?));
+    LOADED.with_borrow_mut(|loaded| loaded.push((path.to_owned(), catalogue)));
     Ok(Some(catalogue))
 }
 
 /// Shows the page in the language of this tag and catalogue, or in English.
-fn speak(app: &AppContext, found: Option<(&str, &'static Catalogue)>) {
+fn switch_language(app: &AppContext, language: Option<(&str, &'static Catalogue)>) {
     let root = platform::document().and_then(|page| page.document_element());
-    let tag = found.map_or(ENGLISH, |(tag, _)| tag);
+    let tag = language.map_or(ENGLISH, |(tag, _)| tag);
     let Some(root) = root.filter(|root| root.get_attribute("lang").as_deref() != Some(tag)) else {
         return;
     };
     let _ = root.set_attribute("lang", tag);
-    match found {
+    match language {
         Some((_, catalogue)) => text::language::speak(catalogue),
         None => speak_english(),
     }
-    if platform::focused().is_some_and(|it| it.matches(".ways .language") == Ok(true)) {
-        // The list is drawn anew. On a phone it is then in the closed menu.
-        let focus = || {
-            [".more-ways", ".ways .language"]
-                .into_iter()
-                .for_each(platform::focus_on)
-        };
+    if platform::focused().is_some_and(|element| element.matches(".ways .language") == Ok(true)) {
+        // The language menu is remounted and loses the focus. On a phone it is then hidden, so the menu's button gets the focus.
+        let selectors = [".more-ways", ".ways .language"];
+        let focus = move || selectors.into_iter().for_each(platform::focus_on);
         Timeout::new(0, focus).forget();
     }
     increment_change_count();

@@ -1,6 +1,7 @@
-//! The context's methods that open another run. [`app_logic::edit`] decides what each does, and the player applies the result.
+//! The context's methods that open another run. [`app_logic::edit`] computes a [`Transition`] for each, and the player applies it.
 //!
 //! Two things that lead to such edits are here too: the second run of a comparison, and the search for fixes.
+//! The *cursor* is the position of playback. A *branch* is a run in the undo tree.
 
 use std::sync::Arc;
 
@@ -49,7 +50,7 @@ impl AppContext {
         self.player.apply(edit.apply(&self.store()));
     }
 
-    /// Applies a click in the playground. It does nothing in a story.
+    /// Applies a click in the playground. Does nothing in a story.
     pub fn click(&self, click: Click) {
         self.player.catch_up();
         let state = self.store();
@@ -58,7 +59,7 @@ impl AppContext {
         }
     }
 
-    /// Lets a payment go wrong if it can, after a slider has set its settings.
+    /// Call this when a slider is released. If the playground's payment can go wrong with the new settings, it gets a seed that does.
     pub fn release_slider(&self) {
         let store = self.store();
         if store.last_slider().is_some() && store.live_traffic().is_none() {
@@ -66,7 +67,7 @@ impl AppContext {
         }
     }
 
-    /// From when on a changed setting would apply.
+    /// Whether a changed setting would apply to the whole run, or from the cursor on.
     pub fn scope(&self) -> Scope {
         if self.always_restarts {
             return Scope::WholeRun;

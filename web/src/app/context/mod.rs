@@ -24,7 +24,7 @@ use crate::workers::fixes::FixWorker;
 
 /// A handle to the player. Its methods always act on the current state.
 ///
-/// It also holds a snapshot of a few counters from the time of its render. Yew compares these to skip unchanged components.
+/// The context also holds a snapshot of a few counters from the time of its render. Yew compares these to skip unchanged components.
 #[derive(Clone)]
 pub struct AppContext {
     player: Player,
@@ -114,11 +114,10 @@ pub fn use_app(initial: impl FnOnce() -> PageState) -> AppContext {
 /// Starts and stops the player's clock when the state's playback or speed changes.
 #[hook]
 fn use_clock(player: &Player, state: &PageState) {
-    let speed = match state.replay {
-        _ if !state.playback.is_playing() => None,
-        Some(_) => Some(state.speed.for_replay()),
-        None => Some(state.speed),
-    };
+    let speed = state.playback.is_playing().then(|| match state.replay {
+        Some(_) => state.speed.for_replay(),
+        None => state.speed,
+    });
     let player = player.clone();
     use_effect_with((speed, state.playback), move |(speed, playback)| {
         let speed = speed.map(|speed| fit_to_story(&player, speed));
@@ -294,7 +293,8 @@ impl AppContext {
 
     /// The violation that the panel explains: the highlighted one, or else the newest up to the cursor.
     pub fn current_violation(&self) -> Option<usize> {
-        (self.store()).explained_violation(self.highlighted_violation())
+        self.store()
+            .explained_violation(self.highlighted_violation())
     }
 
     // Views, menus and messages.

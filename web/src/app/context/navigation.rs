@@ -96,7 +96,7 @@ impl AppContext {
     /// Pauses at the story's own violation, or at the next one if the story names no promise.
     pub fn show_own_violation(&self) {
         if self.store().live_traffic().is_some() {
-            // Its first violation is in the warm-up.
+            // Live traffic's first violation is in the warm-up.
             return self.show_key_moment();
         }
         match featured_promises(&self.store().scenario).next() {

@@ -1,4 +1,6 @@
-//! The charts of a survey. Names and numbers are text, and places are in percent, so they fit any screen or paper.
+//! The charts of the Compare page. Each chart has one plot for each design (a [`Line`] of the table).
+//!
+//! Labels are HTML text and coordinates are percentages, so the charts fit any screen or paper.
 
 use app_logic::survey::Line;
 use replication::survey::Survey;
@@ -8,26 +10,26 @@ use yew::prelude::*;
 
 use crate::paint::svg_number;
 
-/// All charts, each with a plot for each line.
+/// All charts. `surveys` has the statistics of each line.
 pub fn all(lines: &[Line], surveys: &[&Survey]) -> Html {
     let charts = charts(surveys);
     html! {
         <div class="cost-charts" data-charts={charts.len().to_string()} data-designs={lines.len().to_string()}>
-            for it in &charts { { chart(it, lines) } }
+            for chart in &charts { { chart_view(chart, lines) } }
         </div>
     }
 }
 
-fn chart(chart: &DesignChart, lines: &[Line]) -> Html {
+fn chart_view(chart: &DesignChart, lines: &[Line]) -> Html {
     html! {
         <figure key={chart.title} class="cost-chart" aria-label={tr(chart.title)}>
             <figcaption><b>{ tr(chart.title) }</b>{ " " }<span>{ &chart.subtitle }</span></figcaption>
-            for (place, (plot, line)) in chart.plots.iter().zip(lines).enumerate() {
-                <div class={format!("design-plot c{place}")}>
+            for (index, (plot, line)) in chart.plots.iter().zip(lines).enumerate() {
+                <div class={format!("design-plot c{index}")}>
                     if lines.len() > 1 { <b class="design">{ &line.label }</b> }
                     <div class="readings">
-                        for it in &plot.readings { { reading(it, line) } }
-                        if let Some(it) = &plot.curve { { curve(it, &chart.ticks) } }
+                        for reading in &plot.readings { { reading_view(reading, line) } }
+                        if let Some(paths) = &plot.curve { { curve(paths, &chart.ticks) } }
                     </div>
                 </div>
             }
@@ -36,7 +38,7 @@ fn chart(chart: &DesignChart, lines: &[Line]) -> Html {
     }
 }
 
-fn reading(reading: &Reading, line: &Line) -> Html {
+fn reading_view(reading: &Reading, line: &Line) -> Html {
     let value = match reading.value.as_str() {
         "" if line.survey.seeds.is_empty() => "…",
         "" => "–",
@@ -55,7 +57,7 @@ fn reading(reading: &Reading, line: &Line) -> Html {
     }
 }
 
-/// The interval is below its bar, where it can be seen on any colour.
+/// A bar with its confidence interval. The interval is drawn below the bar, where it is visible on any colour.
 fn bar(class: &'static str, IntervalBar { end, low, high }: IntervalBar) -> Html {
     html! {
         <g {class}>
@@ -87,6 +89,6 @@ fn tick(tick: &Tick) -> Html {
     html! { <text x={percent(tick.at)} y="14" text-anchor={anchor}>{ &tick.label }</text> }
 }
 
-fn percent(at: f64) -> String {
-    svg_number(at) + "%"
+fn percent(value: f64) -> String {
+    svg_number(value) + "%"
 }

@@ -1,4 +1,6 @@
-//! What opens below the table: all figures, and what they assume.
+//! The collapsible sections below the Compare table: all statistics, and their assumptions.
+//!
+//! A [`Line`] is one design (a configuration to compare), and its [`Survey`] is its statistics over many seeds.
 
 use app_logic::survey::{Lab, Line, control_name, settings};
 use replication::promise::{Promise, single_runs_only};
@@ -10,18 +12,18 @@ use scene::survey::{
 use text::tr;
 use yew::prelude::*;
 
-use super::{LabHandle, charts, show};
+use super::{LabHandle, charts, show_example_run};
 use crate::app::context::AppContext;
 use crate::platform;
 
-/// Charts, sentences and the figures with their intervals.
-pub fn figures(lab: &Lab, surveys: &[&Survey], handle: &LabHandle) -> Html {
+/// The charts, a summary of each design, and the statistics with their confidence intervals.
+pub fn statistics(lab: &Lab, surveys: &[&Survey], handle: &LabHandle) -> Html {
     let (lines, has_details) = (lab.lines(), lab.unfolded.details);
-    // About more designs, a table is easier to read.
+    // With more than two designs, a table is easier to read than sentences.
     let has_sentences = has_details || lines.len() <= 2;
     let (mut groups, unsure) = (table(surveys, has_details), lab.unsure());
     mark_unsure(&mut groups, &unsure);
-    let ondetails = handle.does(move |lab| lab.unfolded.details = !has_details);
+    let ondetails = handle.callback(move |lab| lab.unfolded.details = !has_details);
     html! {
         <section class={classes!("figures", (!has_sentences).then_some("brief"))} aria-label={tr!("Curves and all figures")}>
             <div class="figure-tools">
@@ -32,20 +34,20 @@ pub fn figures(lab: &Lab, surveys: &[&Survey], handle: &LabHandle) -> Html {
             <p class="quiet-words">{ tr!("Shorter and lower is better. Thin lines, bands and small ranges are 95 % confidence intervals: the true value is likely in them.") }</p>
             if has_sentences {
                 <ul class="sentences">
-                    for (place, line) in lines.iter().enumerate() {
-                        <li class={format!("c{place}")}>
+                    for (index, line) in lines.iter().enumerate() {
+                        <li class={format!("c{index}")}>
                             if lines.len() > 1 { <b>{ &line.label }</b>{ " " } }
-                            { in_words(line, &lines[0], surveys, &unsure[place]) }
+                            { summary(line, &lines[0], surveys, &unsure[index]) }
                         </li>
                     }
                 </ul>
             }
-            { grid(&groups, lines, &handle.app) }
+            { comparison_table(&groups, lines, &handle.app) }
             if has_details {
                 <h3>{ tr!("Settings of these runs") }</h3>
                 <ul class="quiet-words">
                     for note in settings(lines) {
-                        <li>if let Some(about) = note.about { <b>{ about }{ ": " }</b> }<span lang="en">{ note.words }</span></li>
+                        <li>if let Some(subject) = note.about { <b>{ subject }{ ": " }</b> }<span lang="en">{ note.words }</span></li>
                     }
                 </ul>
             }
@@ -53,14 +55,14 @@ pub fn figures(lab: &Lab, surveys: &[&Survey], handle: &LabHandle) -> Html {
     }
 }
 
-/// Warnings, and the settings that the figures depend on most. Paper has them even if the screen does not.
-pub fn assumed(lab: &Lab, surveys: &[&Survey], app: &AppContext) -> Html {
+/// Warnings, and the settings that the statistics depend on most. They are printed even if the section is collapsed.
+pub fn assumption_notes(lab: &Lab, surveys: &[&Survey], app: &AppContext) -> Html {
     let lines = lab.lines();
     let names = Vec::from_iter(lines.iter().map(|line| tr!("“{name}”", name = line.label)));
     let compared = Vec::from_iter(lines.iter().map(|line| (&*line.scenario, &line.survey)));
     let groups = [designs(&compared)].into_iter().chain(assumptions(surveys));
-    let about =
-        |line: &Line, words: &str| html! { <li><b>{ &line.label }{ ": " }</b>{ words }</li> };
+    let design_note =
+        |line: &Line, text: &str| html! { <li><b>{ &line.label }{ ": " }</b>{ text }</li> };
     html! {
         <section class={classes!("assumed", lab.unfolded.assumptions.then_some("open"))} aria-label={tr!("What this assumes")}>
             <h3>{ tr!("What to know about these numbers") }</h3>
@@ -74,28 +76,28 @@ pub fn assumed(lab: &Lab, surveys: &[&Survey], app: &AppContext) -> Html {
                 }
                 if let Some(note) = single_runs_only(&lines[lab.current()].scenario) { <li>{ note }</li> }
                 for warning in warnings(surveys, &names) {
-                    <li><span lang={(warning.kind == WarningKind::TooLate).then_some("en")}>{ &warning.message }</span>{ control(&warning.pointer) }</li>
+                    <li><span lang={(warning.kind == WarningKind::TooLate).then_some("en")}>{ &warning.message }</span>{ control_hint(&warning.pointer) }</li>
                 }
             </ul>
             <ul class="of-rows">
                 for line in lines {
-                    if let (Some(preset), None) = (&line.preset, &line.caveat) { { about(line, tr(&preset.leaves_out)) } }
+                    if let (Some(preset), None) = (&line.preset, &line.caveat) { { design_note(line, tr(&preset.leaves_out)) } }
                 }
             </ul>
-            { grid(&Vec::from_iter(groups), lines, app) }
+            { comparison_table(&Vec::from_iter(groups), lines, app) }
         </section>
     }
 }
 
 /// The results of one design, and what it costs compared with the first.
-fn in_words(line: &Line, first: &Line, surveys: &[&Survey], unsure: &[Promise]) -> String {
-    let mut said = sentences(&line.survey, surveys, &[], unsure);
-    said.extend(against(&first.survey, &line.survey, line.is_as_long(first)));
-    text::language::sentences(&said)
+fn summary(line: &Line, first: &Line, surveys: &[&Survey], unsure: &[Promise]) -> String {
+    let mut parts = sentences(&line.survey, surveys, &[], unsure);
+    parts.extend(against(&first.survey, &line.survey, line.is_as_long(first)));
+    text::language::sentences(&parts)
 }
 
 /// A table with a column for each design. On a phone it scrolls by itself.
-fn grid(groups: &[RowGroup], lines: &[Line], app: &AppContext) -> Html {
+fn comparison_table(groups: &[RowGroup], lines: &[Line], app: &AppContext) -> Html {
     html! {
         <div class="sideways" tabindex="0">
             <table>
@@ -103,24 +105,24 @@ fn grid(groups: &[RowGroup], lines: &[Line], app: &AppContext) -> Html {
                     <thead><tr><td/>{ for lines.iter().map(|line| html! { <th scope="col">{ &line.label }</th> }) }</tr></thead>
                 }
                 // In a fragment of its own, each group keeps its buttons when others appear.
-                <>{ for groups.iter().map(|group| body(group, lines, app)) }</>
+                <>{ for groups.iter().map(|group| table_body(group, lines, app)) }</>
             </table>
         </div>
     }
 }
 
-fn body(group: &RowGroup, lines: &[Line], app: &AppContext) -> Html {
+fn table_body(group: &RowGroup, lines: &[Line], app: &AppContext) -> Html {
     html! {
         <tbody key={group.title}>
             <tr key=""><th scope="rowgroup" colspan={(lines.len() + 1).to_string()}>{ tr(group.title) }</th></tr>
             for row in &group.rows {
                 <tr key={format!("{}{}", row.id.0, row.id.1)}>
-                    <th scope="row">{ &row.name }{ row.pointer.map(control) }</th>
+                    <th scope="row">{ &row.name }{ row.pointer.map(control_hint) }</th>
                     for (cell, line) in row.cells.iter().zip(lines) {
                         <td>
                             <span>{ if line.survey.seeds.is_empty() && group.title != DESIGNS { "…" } else if cell.value.is_empty() { "–" } else { &cell.value } }</span>
                             if !cell.range.is_empty() { { " " }<small>{ &cell.range }</small> }
-                            if let Some(seed) = cell.seed { { " " }<button type="button" class="link" aria-label={tr!("Show a run: {figure}", figure = row.name)} onclick={show(app, line, seed, row.promise)}>{ tr!(context: "button", "Show") }</button> }
+                            if let Some(seed) = cell.seed { { " " }<button type="button" class="link" aria-label={tr!("Show a run: {figure}", figure = row.name)} onclick={show_example_run(app, line, seed, row.promise)}>{ tr!(context: "button", "Show") }</button> }
                         </td>
                     }
                 </tr>
@@ -129,8 +131,8 @@ fn body(group: &RowGroup, lines: &[Line], app: &AppContext) -> Html {
     }
 }
 
-/// Names the control that sets a place in the scenario.
-fn control(pointer: &str) -> Html {
+/// Names the control that edits the setting at this JSON pointer.
+fn control_hint(pointer: &str) -> Html {
     html! {
         if let Some(name) = control_name(pointer) { { " " }<small>{ tr!("see “{setting}”", setting = name) }</small> }
     }

@@ -1,4 +1,7 @@
-//! “Compare”: designs in one world. A row has the results of many runs of one design.
+//! The Compare page: a table of designs (replication configurations), each with statistics over many runs.
+//!
+//! All designs share one *world*: the same lag, traffic and fault. The page's model is the global [`Lab`], in which each design
+//! is a [`Line`]. The store holds the current design's scenario, so that the Settings panel can edit it.
 
 mod charts;
 mod folds;
@@ -30,84 +33,82 @@ use crate::platform::files;
 use crate::workers::pool::with_lab;
 use runs::{RunsState, use_runs};
 
-/// The row that the panel changes.
+/// Selects the row that the Settings panel edits.
 const EDITED_ROW: &str = ".design-row[aria-current]";
 
-/// The way in which the controls of this page change the lab.
+/// The handle through which this page's controls change the lab.
 #[derive(Clone)]
 struct LabHandle {
     app: AppContext,
-    redraw: UseForceUpdateHandle,
+    rerender: UseForceUpdateHandle,
 }
 
 impl LabHandle {
-    /// Changes the lab, and has the store and the page follow.
+    /// Changes the lab, updates the store, and renders the page again.
     fn change(&self, change: impl FnOnce(&mut Lab)) {
         with_lab(change);
-        open_current(&self.app);
-        self.redraw.force_update();
+        open_current_design(&self.app);
+        self.rerender.force_update();
     }
 
-    /// The same for a change that can be refused. Then the visitor reads why.
-    fn attempt(&self, change: impl FnOnce(&mut Lab) -> Result<(), String>) {
-        let mut refused = None;
-        self.change(|lab| refused = change(lab).err());
-        if let Some(why) = refused {
+    /// Applies a change that can be rejected, and shows its error if it is.
+    fn try_change(&self, change: impl FnOnce(&mut Lab) -> Result<(), String>) {
+        let mut refusal = None;
+        self.change(|lab| refusal = change(lab).err());
+        if let Some(why) = refusal {
             self.app.show_error(why);
         }
     }
 
     /// A callback that changes the lab for any event.
-    fn does<E>(&self, change: impl Fn(&mut Lab) + 'static) -> Callback<E> {
+    fn callback<E>(&self, change: impl Fn(&mut Lab) + 'static) -> Callback<E> {
         let handle = self.clone();
         Callback::from(move |_| handle.change(&change))
     }
 }
 
-/// The world, the table, and what opens below it. All are updated while the runs are made.
+/// The world's controls, the table, and the sections below it. All are updated while workers make the runs.
 #[component]
 pub fn Designs(props: &AppProps) -> Html {
     let app = &props.app;
     let handle = LabHandle {
         app: app.clone(),
-        redraw: use_force_update(),
+        rerender: use_force_update(),
     };
     let presets = use_memo((), |()| presets());
-    let menu = use_state_eq(|| None);
-    use_lines(app);
-    let work = use_runs(&handle.redraw);
-    let address = use_address(app, *work == RunsState::Going);
+    let open_menu = use_state_eq(|| None);
+    use_lab_sync(app);
+    let runs_state = use_runs(&handle.rerender);
+    let address = use_url_sync(app, *runs_state == RunsState::Running);
     // On a phone, the panel leaves room for few rows.
-    let edited = app.store().panel.map(|_| with_lab(|lab| lab.current()));
-    use_effect_with(edited, |_| {
-        let row = platform::document().and_then(|it| it.query_selector(EDITED_ROW).ok()?);
+    let edited_row = app.store().panel.map(|_| with_lab(|lab| lab.current()));
+    use_effect_with(edited_row, |_| {
+        let row = platform::document().and_then(|page| page.query_selector(EDITED_ROW).ok()?);
         row.iter().for_each(platform::bring_into_sight);
     });
-    use_reveal(".design-row .changes", *menu);
+    use_reveal(".design-row .changes", *open_menu);
     let unfolded = with_lab(|lab| lab.unfolded);
     use_reveal(".designs .figure-tools", unfolded.figures.then_some(0));
     use_reveal(".designs .assumed li", unfolded.assumptions.then_some(0));
-    // What a change in the panel has done besides. That a new run begins goes without saying here.
+    // Only the side effects of a change in the panel are reported. That a run has restarted is no news on this page.
     let notice = &app.store().notice;
-    // That a run has restarted is no news on this page.
-    let notice = notice
-        .text()
-        .filter(|_| !notice.details.is_empty() && app.store().panel.is_some());
-    let add = {
+    let has_side_effects = !notice.details.is_empty() && app.store().panel.is_some();
+    let notice = has_side_effects.then(|| notice.text()).flatten();
+    let on_add = {
         let handle = handle.clone();
         Callback::from(move |_: MouseEvent| {
-            handle.attempt(Lab::add);
+            handle.try_change(Lab::add);
             if !with_lab(|lab| lab.has_room()) {
                 platform::focus_on(".designs .opener");
             }
         })
     };
-    let accept = {
+    let on_accept = {
         let handle = handle.clone();
         Callback::from(move |_: MouseEvent| {
             // This button disappears.
             platform::focus_on(".designs .opener");
-            handle.attempt(Lab::accept_offer);
+            handle.try_change(Lab::accept_offer);
         })
     };
     with_lab(|lab| {
@@ -120,9 +121,9 @@ pub fn Designs(props: &AppProps) -> Html {
                 caveats.push(caveat);
             }
         }
-        let unfolds = |name: &'static str, fold: fn(&mut Unfolded) -> &mut bool| {
-            let is_open = *fold(&mut { lab.unfolded });
-            let onclick = handle.does(move |lab| *fold(&mut lab.unfolded) = !is_open);
+        let section_toggle = |name: &'static str, flag: fn(&mut Unfolded) -> &mut bool| {
+            let is_open = *flag(&mut { lab.unfolded });
+            let onclick = handle.callback(move |lab| *flag(&mut lab.unfolded) = !is_open);
             html! { <button type="button" class="opener" aria-expanded={is_open.to_string()} {onclick}>{ name }</button> }
         };
         html! {
@@ -139,21 +140,21 @@ pub fn Designs(props: &AppProps) -> Html {
                             <p>{ &board.price }</p>
                         }
                     </div>
-                    { rows::table(lab, &board, &presets, &menu, &handle) }
+                    { rows::table(lab, &board, &presets, &open_menu, &handle) }
                     <div class="below">
                         if let Some(Design { label, .. }) = lab.offered() {
-                            <button type="button" class="add-own" onclick={accept}>{ tr!("+ Add “{name}”", name = label) }</button>
+                            <button type="button" class="add-own" onclick={on_accept}>{ tr!("+ Add “{name}”", name = label) }</button>
                         }
-                        if lab.has_room() { <button type="button" onclick={add}>{ tr!("+ Add a design") }</button> }
+                        if lab.has_room() { <button type="button" onclick={on_add}>{ tr!("+ Add a design") }</button> }
                         if lab.is_own() { <a class="start-again" href={format!("#compare?often={REAL_SYSTEMS}")} onclick={|_| routing::forget_table_url()}>{ tr!("Start again") }</a> }
-                        { unfolds(tr!("Curves and all figures"), |it| &mut it.figures) }
-                        { unfolds(tr!("What this assumes"), |it| &mut it.assumptions) }
-                        { runs::controls(lab, &work) }
+                        { section_toggle(tr!("Curves and all figures"), |open| &mut open.figures) }
+                        { section_toggle(tr!("What this assumes"), |open| &mut open.assumptions) }
+                        { runs::controls(lab, &runs_state) }
                     </div>
                     { for caveats.into_iter().map(caveat::paragraph) }
                     if let Some(notice) = notice { <p role="status">{ notice }</p> }
-                    if lab.unfolded.figures { { folds::figures(lab, &surveys, &handle) } }
-                    { folds::assumed(lab, &surveys, app) }
+                    if lab.unfolded.figures { { folds::statistics(lab, &surveys, &handle) } }
+                    { folds::assumption_notes(lab, &surveys, app) }
                     <a class="address" href={address}>{ tr!("Open this comparison at {address} (in a PDF, click here)", address = platform::site()) }</a>
                 </div>
             </section>
@@ -161,7 +162,7 @@ pub fn Designs(props: &AppProps) -> Html {
     })
 }
 
-/// Scrolls to what the visitor has just opened, because it may be below the window. `opened` says which one is open.
+/// Scrolls to an element that the user has just opened, because it may be below the window. `opened` identifies the open one.
 #[hook]
 fn use_reveal(selector: &'static str, opened: Option<usize>) {
     let is_first_render = use_mut_ref(|| true).replace(false);
@@ -174,15 +175,15 @@ fn use_reveal(selector: &'static str, opened: Option<usize>) {
     });
 }
 
-/// Has the lab begin with what the visitor comes with: a link, or a run. From then on, it follows the panel.
+/// Initialises the lab from the URL or from the open run. Later renders copy the panel's edits into it.
 #[hook]
-fn use_lines(app: &AppContext) {
-    let is_new = use_mut_ref(|| true).replace(false);
+fn use_lab_sync(app: &AppContext) {
+    let is_first_mount = use_mut_ref(|| true).replace(false);
     let run = Arc::clone(&app.store().scenario);
     let requested = url_writer::take_requested_survey();
     let arrive = |lab: &mut Lab| lab.arrive(&run, Design::of(&app.store()));
     let opened = with_lab(|lab| match requested.as_deref() {
-        None if !is_new => {
+        None if !is_first_mount => {
             lab.follow(&run);
             Ok(())
         }
@@ -208,12 +209,12 @@ fn use_lines(app: &AppContext) {
             ]));
         }
     }
-    open_current(app);
+    open_current_design(app);
 }
 
-/// Gives the store the settings of the current design, for the panel and for the address. Like the steps of a slider, such
-/// changes in a row make only one branch.
-fn open_current(app: &AppContext) {
+/// Opens the current design's scenario in the store, for the panel and the URL. Like the steps of a slider, consecutive
+/// changes make only one branch.
+fn open_current_design(app: &AppContext) {
     let Some(settings) = with_lab(Lab::for_store) else {
         return;
     };
@@ -223,12 +224,12 @@ fn open_current(app: &AppContext) {
     ));
 }
 
-/// Has the page's address follow the lab. Returns the whole address: on paper nobody sees the browser's address bar.
+/// Writes the lab to the URL. Returns the absolute URL for printing, because paper has no address bar.
 #[hook]
-fn use_address(app: &AppContext, is_going: bool) -> String {
+fn use_url_sync(app: &AppContext, is_running: bool) -> String {
     let (link, current, is_table, is_own) = with_lab(|lab| {
         files::set_surveyed(lab.with_fault());
-        let (lines, link) = (lab.lines(), lab.to_link(is_going));
+        let (lines, link) = (lab.lines(), lab.to_link(is_running));
         (link, lines[lab.current()].id, lines.len() > 1, lab.is_own())
     });
     url_writer::set_survey_parameter(&link);
@@ -252,8 +253,8 @@ fn use_address(app: &AppContext, is_going: bool) -> String {
     address
 }
 
-/// Opens a run that serves as an example, where it breaks this promise. The browser's button “Back” leads here again.
-pub fn show(
+/// A click handler that opens an example run of a design, at its violation of `promise`. The browser's Back returns here.
+pub fn show_example_run(
     app: &AppContext,
     line: &Line,
     seed: u64,
@@ -266,7 +267,7 @@ pub fn show(
         app.show_example(&scenario, seed, promise);
         let remark =
             tr!("This is a run of “{name}”. “Compare” in the menu leads back to your table.");
-        (app.player()).after_search(app.callback(move |app| {
+        app.player().after_search(app.callback(move |app| {
             write_url(app);
             app.dispatch(Intent::ShowRemark(remark.clone()));
         }));

@@ -1,4 +1,6 @@
-//! The table of designs. Where it is narrow, its rows are cards, so it names its roles itself.
+//! The Compare table, with one row for each design (a [`Line`] of the [`Lab`]).
+//!
+//! In a narrow window the rows become cards, so the table is built from `div`s with explicit ARIA roles.
 
 use app_logic::survey::{Lab, Line, WorldDial};
 use replication::scenario::presets::Preset;
@@ -6,21 +8,21 @@ use scene::survey::{SCORES, Score, ScoreRow, Scoreboard};
 use text::tr;
 use yew::prelude::*;
 
-use super::{LabHandle, show};
+use super::{LabHandle, show_example_run};
 use crate::paint::svg_number;
 use crate::platform;
 use crate::workers::pool::with_lab;
 use app_logic::store::PanelTab;
 
-/// The place of the row whose menu is open.
-type Menu = UseStateHandle<Option<usize>>;
+/// The index of the row whose menu is open.
+type OpenMenu = UseStateHandle<Option<usize>>;
 
 /// A row for each design. Rows have no keys, so a control keeps the focus when its design changes.
 pub fn table(
     lab: &Lab,
     board: &Scoreboard,
     presets: &[Preset],
-    menu: &Menu,
+    menu: &OpenMenu,
     handle: &LabHandle,
 ) -> Html {
     html! {
@@ -30,8 +32,8 @@ pub fn table(
                 for name in SCORES { <span role="columnheader">{ tr(name) }</span> }
                 <span role="columnheader"><span class="unseen">{ tr!("Example") }</span></span>
             </div>
-            for (place, scores) in board.rows.iter().enumerate() {
-                { row(lab, place, scores, presets, menu, handle) }
+            for (index, scores) in board.rows.iter().enumerate() {
+                { row(lab, index, scores, presets, menu, handle) }
             }
         </div>
     }
@@ -39,18 +41,18 @@ pub fn table(
 
 fn row(
     lab: &Lab,
-    place: usize,
+    index: usize,
     scores: &ScoreRow,
     presets: &[Preset],
-    menu: &Menu,
+    menu: &OpenMenu,
     handle: &LabHandle,
 ) -> Html {
-    let (line, app) = (&lab.lines()[place], &handle.app);
-    let is_edited = app.store().panel.is_some() && place == lab.current();
-    let is_open = **menu == Some(place);
+    let (line, app) = (&lab.lines()[index], &handle.app);
+    let is_edited = app.store().panel.is_some() && index == lab.current();
+    let is_open = **menu == Some(index);
     let toggle = {
         let menu = menu.setter();
-        Callback::from(move |_: MouseEvent| menu.set((!is_open).then_some(place)))
+        Callback::from(move |_: MouseEvent| menu.set((!is_open).then_some(index)))
     };
     let (seed, promise) = scores.worst.unwrap_or_default();
     let is_harmless = scores.worst.is_none() && !line.survey.seeds.is_empty();
@@ -60,31 +62,31 @@ fn row(
         tr!("Worst run")
     };
     html! {
-        <div class={classes!("design-row", format!("c{place}"))} role="row" aria-current={is_edited.then_some("true")}>
+        <div class={classes!("design-row", format!("c{index}"))} role="row" aria-current={is_edited.then_some("true")}>
             <div class="named" role="rowheader">
-                { systems(line, place, presets, handle) }
+                { preset_select(line, index, presets, handle) }
                 <small>
-                    if is_edited { <b>{ tr!("Open in Settings") }</b> } else { <span>{ evidence(line) }</span> }
+                    if is_edited { <b>{ tr!("Open in Settings") }</b> } else { <span>{ provenance(line) }</span> }
                     if !line.has_lag() && lab.dial(WorldDial::Lag).is_some() { <span>{ tr!("Lag does not apply") }</span> }
                 </small>
             </div>
-            for (name, answer) in SCORES.into_iter().zip(&scores.scores) { { score(tr(name), answer, line) } }
+            for (name, result) in SCORES.into_iter().zip(&scores.scores) { { score(tr(name), result, line) } }
             <div class="row-buttons" role="cell">
-                <button type="button" class="worst" aria-label={tr!("{watch}: {design}", design = line.label)} onclick={show(app, line, seed, promise)}><span>{ watch }</span></button>
+                <button type="button" class="worst" aria-label={tr!("{watch}: {design}", design = line.label)} onclick={show_example_run(app, line, seed, promise)}><span>{ watch }</span></button>
                 <button type="button" class="quiet icon" aria-label={tr!(context: "button", "Change: {design}", design = line.label)} aria-expanded={is_open.to_string()} onclick={toggle}>{ "⋯" }</button>
             </div>
-            if is_open { { changes(lab, place, menu, handle) } }
+            if is_open { { row_menu(lab, index, menu, handle) } }
         </div>
     }
 }
 
-/// The design's name, as the chosen entry in a list of real systems.
-fn systems(line: &Line, place: usize, presets: &[Preset], handle: &LabHandle) -> Html {
+/// The design's name, as the selected option in a list of presets (settings of real systems).
+fn preset_select(line: &Line, index: usize, presets: &[Preset], handle: &LabHandle) -> Html {
     let handle = handle.clone();
     let onchange = Callback::from(move |event: Event| {
         let id = platform::changed::<String>(&event).unwrap_or_default();
         if let Ok(preset) = Preset::named(&id) {
-            handle.attempt(|lab| lab.choose(place, &preset));
+            handle.try_change(|lab| lab.choose(index, &preset));
         }
     });
     let chosen = line.preset.as_ref().map_or("", |preset| &preset.id);
@@ -97,39 +99,38 @@ fn systems(line: &Line, place: usize, presets: &[Preset], handle: &LabHandle) ->
         html! { <option value={preset.id.clone()}>{ name }</option> }
     };
     html! {
-        <SystemList chosen={chosen.to_owned()} title={line.label.clone()} {onchange}>
+        <PresetSelect chosen={chosen.to_owned()} title={line.label.clone()} {onchange}>
             if chosen.is_empty() { <option value="">{ &line.label }</option> }
-            for system in presets.chunk_by(|one, next| one.system == next.system) {
+            for system in presets.chunk_by(|a, b| a.system == b.system) {
                 <optgroup label={system[0].system.clone()}>{ for system.iter().map(option) }</optgroup>
             }
-        </SystemList>
+        </PresetSelect>
     }
 }
 
-/// The properties of a [`SystemList`].
 #[derive(PartialEq, Properties)]
-struct SystemListProps {
+struct PresetSelectProps {
     chosen: String,
     title: String,
     onchange: Callback<Event>,
     children: Html,
 }
 
-/// A list that shows the chosen entry, whatever the visitor has last picked in it.
+/// A controlled `select`: it shows `chosen`, whatever the user has last picked in it.
 #[component]
-fn SystemList(props: &SystemListProps) -> Html {
-    let list = use_node_ref();
+fn PresetSelect(props: &PresetSelectProps) -> Html {
+    let select = use_node_ref();
     {
-        let (list, chosen) = (list.clone(), props.chosen.clone());
-        use_effect_with(chosen, move |chosen| platform::set_value(&list, chosen));
+        let (select, chosen) = (select.clone(), props.chosen.clone());
+        use_effect_with(chosen, move |chosen| platform::set_value(&select, chosen));
     }
     html! {
-        <select ref={list} aria-label={tr!("Real system")} title={props.title.clone()} onchange={props.onchange.clone()}>{ props.children.clone() }</select>
+        <select ref={select} aria-label={tr!("Real system")} title={props.title.clone()} onchange={props.onchange.clone()}>{ props.children.clone() }</select>
     }
 }
 
 /// Where the settings come from.
-fn evidence(line: &Line) -> String {
+fn provenance(line: &Line) -> String {
     match line.preset.as_ref().map(Preset::measured_against) {
         None => match line.system() {
             Some(system) => tr!("{system}, with own settings"),
@@ -161,23 +162,23 @@ fn score(name: &'static str, score: &Score, line: &Line) -> Html {
     }
 }
 
-/// What else can be done with a design.
-fn changes(lab: &Lab, place: usize, menu: &Menu, handle: &LabHandle) -> Html {
+/// The menu that renames, edits, copies or removes a design.
+fn row_menu(lab: &Lab, index: usize, menu: &OpenMenu, handle: &LabHandle) -> Html {
     let rename = {
         let handle = handle.clone();
         Callback::from(move |event: InputEvent| {
             let name = platform::changed::<String>(&event).unwrap_or_default();
-            handle.change(|lab| lab.rename(place, &name));
+            handle.change(|lab| lab.rename(index, &name));
         })
     };
     let button = |name: &'static str, change: fn(&mut Lab, usize), opens_settings: bool| {
         let (handle, menu) = (handle.clone(), menu.setter());
         let onclick = Callback::from(move |_: MouseEvent| {
-            handle.change(|lab| change(lab, place));
+            handle.change(|lab| change(lab, index));
             menu.set(None);
             // The menu disappears. If its row was the last one, that may be gone too.
             let rows = with_lab(|lab| lab.lines().len());
-            platform::focus_on(&format!(".design-row.c{} .icon", place.min(rows - 1)));
+            platform::focus_on(&format!(".design-row.c{} .icon", index.min(rows - 1)));
             if opens_settings {
                 handle.app.show_panel(Some(PanelTab::Settings));
             }
@@ -186,10 +187,10 @@ fn changes(lab: &Lab, place: usize, menu: &Menu, handle: &LabHandle) -> Html {
     };
     html! {
         <div class="changes" role="cell">
-            <label>{ tr!("Name") }<input type="text" value={lab.lines()[place].label.clone()} oninput={rename}/></label>
+            <label>{ tr!("Name") }<input type="text" value={lab.lines()[index].label.clone()} oninput={rename}/></label>
             { button(tr!("Settings"), Lab::take_up, true) }
             if lab.has_room() { { button(tr!("Copy and change"), Lab::copy, true) } }
-            if lab.has_other_reads(place) { { button(tr!("A design for each kind of read"), Lab::each_read, false) } }
+            if lab.has_other_reads(index) { { button(tr!("A design for each kind of read"), Lab::each_read, false) } }
             if lab.lines().len() > 1 { { button(tr!(context: "button", "Remove"), Lab::remove, false) } }
         </div>
     }

@@ -1,4 +1,4 @@
-//! Making the runs of all designs: starting, stopping, and how many there are.
+//! Starts and stops the workers that run the Compare page's designs under many seeds, and shows their progress.
 
 use std::rc::Rc;
 
@@ -8,12 +8,11 @@ use yew::prelude::*;
 
 use crate::workers::pool::{WorkerPool, with_lab};
 
-/// The state of the work.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum RunsState {
     /// Workers are making runs.
-    Going,
-    /// The visitor has stopped them.
+    Running,
+    /// The user has stopped them.
     Stopped,
     /// All runs that were asked for are made.
     Done,
@@ -21,75 +20,75 @@ pub enum RunsState {
     Failed,
 }
 
-/// Has workers make the runs while the work goes on. It goes on again after each change of a design.
+/// Keeps a worker pool busy while the state is `Running`. Each change of a design returns the state to `Running`.
 #[hook]
-pub fn use_runs(redraw: &UseForceUpdateHandle) -> UseStateHandle<RunsState> {
-    let work = use_state_eq(|| RunsState::Going);
+pub fn use_runs(rerender: &UseForceUpdateHandle) -> UseStateHandle<RunsState> {
+    let runs_state = use_state_eq(|| RunsState::Running);
     let pool = use_mut_ref(|| None::<Rc<WorkerPool>>);
-    let is_going = *work == RunsState::Going;
-    // This can't be left to the effect. Yew draws new results first, and on a slow machine there always are some.
-    if !is_going {
+    let is_running = *runs_state == RunsState::Running;
+    // The pool is dropped during the render. Yew runs effects only after rendering new results, and a slow machine always has some.
+    if !is_running {
         pool.take();
     }
     {
-        let (work, redraw) = (work.clone(), redraw.clone());
+        let (runs_state, rerender) = (runs_state.clone(), rerender.clone());
         use_effect(move || {
-            if !is_going {
+            if !is_running {
                 return;
             }
-            let (made, of) = with_lab(|lab| lab.progress());
-            if made == of {
-                return work.set(RunsState::Done);
+            let (done, total) = with_lab(|lab| lab.progress());
+            if done == total {
+                return runs_state.set(RunsState::Done);
             }
             if let Some(pool) = &*pool.borrow() {
                 return pool.wake();
             }
-            let state = work.setter();
-            let tell = Callback::from(move |goes_on| {
-                let (made, of) = with_lab(|lab| lab.progress());
-                match goes_on {
-                    false if made < of => state.set(RunsState::Failed),
-                    false => state.set(RunsState::Done),
-                    true => {}
+            let state = runs_state.setter();
+            let on_report = Callback::from(move |continues: bool| {
+                let (done, total) = with_lab(|lab| lab.progress());
+                if !continues && done < total {
+                    state.set(RunsState::Failed);
+                } else if !continues {
+                    state.set(RunsState::Done);
                 }
-                redraw.force_update();
+                rerender.force_update();
             });
-            match WorkerPool::hire(tell) {
-                Some(hired) => _ = pool.replace(Some(hired)),
-                None => work.set(RunsState::Failed),
+            match WorkerPool::hire(on_report) {
+                Some(started) => _ = pool.replace(Some(started)),
+                None => runs_state.set(RunsState::Failed),
             }
         });
     }
-    let newest = with_lab(|lab| lab.lines().iter().map(|line| line.id).max());
-    // Nor can this: a late effect would undo the visitor's Stop.
-    if use_mut_ref(|| newest).replace(newest) != newest {
-        work.set(RunsState::Going);
+    let newest_design = with_lab(|lab| lab.lines().iter().map(|line| line.id).max());
+    // A changed design has a new ID. This is checked during the render too, because a late effect would undo the user's Stop.
+    if use_mut_ref(|| newest_design).replace(newest_design) != newest_design {
+        runs_state.set(RunsState::Running);
     }
-    work
+    runs_state
 }
 
-/// How many runs are made, and the button that stops them or makes more.
-pub fn controls(lab: &Lab, work: &UseStateHandle<RunsState>) -> Html {
+/// The progress of the runs, and the button that stops them or makes more.
+pub fn controls(lab: &Lab, runs_state: &UseStateHandle<RunsState>) -> Html {
     let toggle = {
-        let work = work.clone();
+        let runs_state = runs_state.clone();
         Callback::from(move |_: MouseEvent| {
-            if *work == RunsState::Done {
+            if *runs_state == RunsState::Done {
                 with_lab(|lab| lab.run_all());
             }
-            work.set(match *work {
-                RunsState::Going => RunsState::Stopped,
-                _ => RunsState::Going,
+            runs_state.set(match *runs_state {
+                RunsState::Running => RunsState::Stopped,
+                _ => RunsState::Running,
             });
         })
     };
-    let go = match **work {
-        RunsState::Going => Some(tr!(context: "button", "Stop")),
+    let button_label = match **runs_state {
+        RunsState::Running => Some(tr!(context: "button", "Stop")),
         RunsState::Done => lab.has_more().then_some(tr!("More runs")),
         _ => Some(tr!(context: "button", "Go on")),
     };
-    let (made, of) = lab.progress();
-    let runs = lab.status(**work == RunsState::Going);
-    let status = match **work {
+    let (done, total) = lab.progress();
+    let runs = lab.status(**runs_state == RunsState::Running);
+    let status = match **runs_state {
         RunsState::Failed => {
             tr!("{runs}. Then a part of the program did not answer. Try again.")
         }
@@ -97,12 +96,12 @@ pub fn controls(lab: &Lab, work: &UseStateHandle<RunsState>) -> Html {
     };
     html! {
         <div class="runs-made">
-            if **work != RunsState::Done {
-                <progress max={of.to_string()} value={made.to_string()} aria-label={tr!("Runs made")}></progress>
+            if **runs_state != RunsState::Done {
+                <progress max={total.to_string()} value={done.to_string()} aria-label={tr!("Runs made")}></progress>
             }
-            // While it counts, the number changes faster than anybody can hear it.
-            <span role={(**work != RunsState::Going).then_some("status")}>{ status }</span>
-            if let Some(go) = go { <button type="button" onclick={toggle}>{ go }</button> }
+            // While runs are made, the number changes faster than a screen reader can speak it.
+            <span role={(**runs_state != RunsState::Running).then_some("status")}>{ status }</span>
+            if let Some(button_label) = button_label { <button type="button" onclick={toggle}>{ button_label }</button> }
         </div>
     }
 }

@@ -1,4 +1,4 @@
-//! The controls that change all designs at once: lag, traffic and the fault.
+//! The controls of the Compare page that change the *world*, which all designs share: lag, traffic and the fault.
 
 use app_logic::survey::{Lab, WorldDial, WorldFault};
 use text::tr;
@@ -16,25 +16,25 @@ pub fn controls(lab: &Lab, handle: &LabHandle) -> Html {
             <div class="modes" role="radiogroup" aria-label={tr!("Fault")}>
                 for fault in WorldFault::ALL {
                     <label title={fault.meaning()}>
-                        <input type="radio" name="fault" checked={fault == lab.fault()} onchange={handle.does(move |lab| lab.fail(fault))}/>
+                        <input type="radio" name="fault" checked={fault == lab.fault()} onchange={handle.callback(move |lab| lab.fail(fault))}/>
                         <span>{ lab.fault_name(fault) }</span>
                     </label>
                 }
             </div>
             <dl class="conditions">
-                for (name, words) in lab.conditions() { <div><dt>{ tr!("{term}:", term = name) }</dt>{ " " }<dd>{ words }</dd></div> }
+                for (name, description) in lab.conditions() { <div><dt>{ tr!("{term}:", term = name) }</dt>{ " " }<dd>{ description }</dd></div> }
             </dl>
         </div>
     }
 }
 
-/// Says that the designs are not in one world, and offers to put them in one.
+/// A warning that the designs have different worlds, with a button that gives them the same one.
 pub fn differences(handle: &LabHandle) -> Html {
     let handle = handle.clone();
     let onclick = Callback::from(move |_: MouseEvent| {
         // This button disappears.
         platform::focus_on(".world input");
-        handle.attempt(Lab::share_world);
+        handle.try_change(Lab::share_world);
     });
     html! {
         <p class="caveat">
@@ -45,20 +45,20 @@ pub fn differences(handle: &LabHandle) -> Html {
 }
 
 fn slider(lab: &Lab, dial: WorldDial, handle: &LabHandle) -> Html {
-    let Some((stop, written)) = lab.dial(dial) else {
+    let Some((position, value_text)) = lab.dial(dial) else {
         return html! { <small>{ dial.why_not() }</small> };
     };
     let handle = handle.clone();
     let oninput = Callback::from(move |event: InputEvent| {
-        if let Some(stop) = platform::changed(&event) {
-            handle.change(|lab| lab.turn(dial, stop));
+        if let Some(position) = platform::changed(&event) {
+            handle.change(|lab| lab.turn(dial, position));
         }
     });
     html! {
         <label class="dial">
             <span>{ dial.name() }</span>
-            <b aria-hidden="true">{ &written }</b>
-            <input type="range" min="0" max={dial.last_stop().to_string()} value={stop.to_string()} aria-valuetext={written.clone()} {oninput}/>
+            <b aria-hidden="true">{ &value_text }</b>
+            <input type="range" min="0" max={dial.last_stop().to_string()} value={position.to_string()} aria-valuetext={value_text.clone()} {oninput}/>
         </label>
     }
 }

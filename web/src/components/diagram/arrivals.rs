@@ -1,4 +1,6 @@
-//! Moving the arrival of a message: by a drag, by keys or by buttons. A diagram offers it inside of an [`OnMove`].
+//! Lets an author move the arrival of a message in the space-time diagram, or drop the message: by dragging, keys or buttons.
+//!
+//! This is enabled only inside a Yew context of type [`OnMove`], which the story editor provides.
 
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -13,33 +15,34 @@ use text::{msg, tr};
 use web_sys::Element;
 use yew::prelude::*;
 
-use super::Sight;
-use super::hands::{STILL, point_of};
+use super::Viewport;
+use super::hands::{DRAG_THRESHOLD_PX, pointer_position, press_position};
 use crate::paint::svg_number;
 
-/// The keys, for screen readers.
-pub const KEYS: &str = msg!("Left and Right move the arrival of a message. Delete drops it.");
+/// Describes the keys to screen readers.
+pub const KEYS_HINT: &str = msg!("Left and Right move the arrival of a message. Delete drops it.");
 /// With more messages than this, their ends can't be told apart.
 const MESSAGES_MAX: usize = 120;
-/// A message that is pulled this far up or down is dropped, in pixels.
-const DROPPED: f64 = 56.0;
-/// How near to an arrival a pointer has to be, as a multiple of its usual reach.
-const GRIP: f64 = 1.6;
+/// A message that is dragged this far up or down is dropped.
+const DROP_DISTANCE_PX: f64 = 56.0;
+/// How near to an arrival a pointer has to be, as a multiple of its usual hit radius.
+const GRAB_RADIUS_FACTOR: f64 = 1.6;
 
 /// Whether all messages of a run can be told apart in one diagram.
-pub fn are_few(run: &dyn Run) -> bool {
-    let mut sent = (run.records().iter()).filter(|it| matches!(it.kind, Kind::Sent { .. }));
+pub fn has_few_messages(run: &dyn Run) -> bool {
+    let records = run.records().iter();
+    let mut sent = records.filter(|record| matches!(record.kind, Kind::Sent { .. }));
     sent.nth(MESSAGES_MAX).is_none()
 }
 
-/// Who hears of moves.
+/// The Yew context that receives the moves.
 #[derive(Clone, PartialEq)]
 pub struct OnMove(pub Callback<Moved>);
 
 /// A move of an arrival.
 #[derive(Clone, Copy)]
 pub struct Moved {
-    /// The record of the message's sending.
+    /// The trace record in which the message was sent.
     pub sent: Seq,
     /// Where the arrival goes.
     pub to: ArrivalMove,
@@ -47,46 +50,46 @@ pub struct Moved {
     pub continues: bool,
 }
 
-/// An arrival that a pointer holds.
+/// An arrival that is being dragged.
 pub struct DraggedArrival {
     sent: Seq,
     /// Where the pointer was pressed.
     from: Point,
     /// The last move, once the pointer has gone too far for a click.
-    last: Option<ArrivalMove>,
-    /// The run changes under the pointer, but each moment must stay in its place.
+    last_move: Option<ArrivalMove>,
+    /// The time axis at the start of the drag. It is frozen, because each move changes the run.
     pub axis: Axis,
 }
 
-/// The arrivals of a diagram.
+/// Renders the handles and buttons of a diagram's arrivals, and handles their events.
 #[derive(Clone)]
 pub struct Arrivals {
     pub on_move: OnMove,
-    pub sight: Sight,
+    pub viewport: Viewport,
     pub area: NodeRef,
-    /// The thing that the keys and the buttons are about.
+    /// The selected item, to which the keys and the buttons apply.
     pub active: UseStateHandle<Option<DiagramItem>>,
-    pub held: Rc<RefCell<Option<DraggedArrival>>>,
-    pub redraw: UseForceUpdateHandle,
+    pub dragged: Rc<RefCell<Option<DraggedArrival>>>,
+    pub rerender: UseForceUpdateHandle,
 }
 
 impl Arrivals {
     /// A ring at each arrival, over the drawing.
     pub fn handles(&self, (width, height): (f64, f64)) -> Html {
-        let held = self.held.borrow().as_ref().map(|held| held.sent);
-        let (all, chosen) = (self.all(), held.or(self.chosen()));
-        let are_few = all.len() <= MESSAGES_MAX;
-        let shown = all
+        let dragged = self.dragged.borrow().as_ref().map(|dragged| dragged.sent);
+        let (arrivals, chosen) = (self.visible_arrivals(), dragged.or(self.chosen()));
+        let shows_all = arrivals.len() <= MESSAGES_MAX;
+        let shown = arrivals
             .iter()
-            .filter(|(sent, _)| are_few || Some(*sent) == chosen);
+            .filter(|(sent, _)| shows_all || Some(*sent) == chosen);
         html! {
             <div
                 class="arrivals"
                 aria-hidden="true"
-                onpointerdown={self.hears(Self::take_hold)}
-                onpointermove={self.hears(Self::drag)}
-                onpointerup={self.hears(Self::let_go)}
-                onpointercancel={self.hears(Self::let_go)}
+                onpointerdown={self.handler(Self::start_drag)}
+                onpointermove={self.handler(Self::drag)}
+                onpointerup={self.handler(Self::end_drag)}
+                onpointercancel={self.handler(Self::end_drag)}
             >
                 <svg width={svg_number(width)} height={svg_number(height)}>
                     for (sent, at) in shown {
@@ -102,9 +105,9 @@ impl Arrivals {
         let Some(sent) = self.chosen() else {
             return html! { <p class="diagram-title">{ tr!("Drag a ring: when does that message arrive?") }</p> };
         };
-        let button = |words: &'static str, key: &'static str, to| {
-            let onclick = self.hears(move |this, _: &MouseEvent| this.step(sent, to));
-            html! { <button type="button" title={key} {onclick}>{ words }</button> }
+        let button = |label: &'static str, key: &'static str, to| {
+            let onclick = self.handler(move |this, _: &MouseEvent| this.emit_move(sent, to, false));
+            html! { <button type="button" title={key} {onclick}>{ label }</button> }
         };
         html! {
             <div class="diagram-tools moves" role="group" aria-label={tr!("Arrival of the chosen message")}>
@@ -115,9 +118,9 @@ impl Arrivals {
         }
     }
 
-    /// Left and Right move the chosen message's arrival, and Delete drops it. `others` gets all other keys.
-    pub fn keys(&self, others: Callback<KeyboardEvent>) -> Callback<KeyboardEvent> {
-        self.hears(move |this, event: &KeyboardEvent| {
+    /// Left and Right move the chosen message's arrival, and Delete drops it. `fallback` gets all other keys.
+    pub fn keys(&self, fallback: Callback<KeyboardEvent>) -> Callback<KeyboardEvent> {
+        self.handler(move |this, event: &KeyboardEvent| {
             let to = match event.key().as_str() {
                 _ if event.shift_key() || event.alt_key() || event.meta_key() => None,
                 "ArrowLeft" => Some(ArrivalMove::Earlier),
@@ -126,29 +129,29 @@ impl Arrivals {
                 _ => None,
             };
             let Some((sent, to)) = this.chosen().zip(to) else {
-                return others.emit(event.clone());
+                return fallback.emit(event.clone());
             };
             event.prevent_default();
-            this.step(sent, to);
+            this.emit_move(sent, to, false);
         })
     }
 
-    fn hears<E>(&self, hear: impl Fn(&Self, &E) + 'static) -> Callback<E> {
+    fn handler<E>(&self, handle: impl Fn(&Self, &E) + 'static) -> Callback<E> {
         let this = self.clone();
-        Callback::from(move |event| hear(&this, &event))
+        Callback::from(move |event| handle(&this, &event))
     }
 
-    /// The messages that end in the visible stretch, and where.
-    fn all(&self) -> Vec<(Seq, Point)> {
-        let window = self.sight.seen.picture.axis.window();
-        let lines = self.sight.seen.picture.lines.iter();
+    /// The messages that arrive in the visible time range, with their end points.
+    fn visible_arrivals(&self) -> Vec<(Seq, Point)> {
+        let window = self.viewport.layout.picture.axis.window();
+        let lines = self.viewport.layout.picture.lines.iter();
         let lines = lines.filter(|line| window.holds(line.during.to_us) && self.is_sent(line.seq));
         lines.map(|line| (line.seq, line.to)).collect()
     }
 
     /// A hand-over between clients looks like a message, but is none.
     fn is_sent(&self, seq: Seq) -> bool {
-        self.sight.app.with(|run, _| {
+        self.viewport.app.with(|run, _| {
             let record = run.records().get(seq.index());
             record.is_some_and(|record| matches!(record.kind, Kind::Sent { .. }))
         })
@@ -161,8 +164,7 @@ impl Arrivals {
         }
     }
 
-    fn step(&self, sent: Seq, to: ArrivalMove) {
-        let continues = false;
+    fn emit_move(&self, sent: Seq, to: ArrivalMove, continues: bool) {
         self.on_move.0.emit(Moved {
             sent,
             to,
@@ -170,65 +172,61 @@ impl Arrivals {
         });
     }
 
-    fn take_hold(&self, event: &PointerEvent) {
-        let is_pressed = event.button() == 0 && event.is_primary();
-        let Some(from) = point_of(event, &self.area).filter(|_| is_pressed) else {
+    fn start_drag(&self, event: &PointerEvent) {
+        let Some(from) = press_position(event, &self.area) else {
             return;
         };
-        let away = |at: Point| (at.x - from.x).hypot(at.y - from.y);
-        let all = self.all().into_iter();
-        let near = all.filter(|(_, at)| away(*at) <= GRIP * self.sight.seen.reach(event));
-        let Some((sent, _)) = near.min_by(|a, b| away(a.1).total_cmp(&away(b.1))) else {
+        let distance = |at: Point| (at.x - from.x).hypot(at.y - from.y);
+        let radius = GRAB_RADIUS_FACTOR * self.viewport.layout.hit_radius(event);
+        let arrivals = self.visible_arrivals().into_iter();
+        let near = arrivals.filter(|(_, at)| distance(*at) <= radius);
+        let Some((sent, _)) = near.min_by(|a, b| distance(a.1).total_cmp(&distance(b.1))) else {
             return;
         };
-        // Otherwise the drag would also move the visible stretch.
+        // Otherwise the drag would also pan the diagram.
         event.stop_propagation();
         let area = self.area.cast::<Element>();
         if let Some(layer) = area.and_then(|area| area.query_selector(".arrivals").ok()?) {
             let _ = layer.set_pointer_capture(event.pointer_id());
         }
-        let (last, axis) = (None, self.sight.seen.picture.axis.clone());
-        self.held.replace(Some(DraggedArrival {
+        let (last_move, axis) = (None, self.viewport.layout.picture.axis.clone());
+        self.dragged.replace(Some(DraggedArrival {
             sent,
             from,
-            last,
+            last_move,
             axis,
         }));
     }
 
     fn drag(&self, event: &PointerEvent) {
-        let mut holding = self.held.borrow_mut();
-        let Some((held, at)) = holding.as_mut().zip(point_of(event, &self.area)) else {
+        let mut guard = self.dragged.borrow_mut();
+        let Some((dragged, at)) = guard.as_mut().zip(pointer_position(event, &self.area)) else {
             return;
         };
         event.stop_propagation();
-        let (right, down) = (at.x - held.from.x, at.y - held.from.y);
-        if held.last.is_none() && right.hypot(down) <= STILL {
+        let (dx, dy) = (at.x - dragged.from.x, at.y - dragged.from.y);
+        if dragged.last_move.is_none() && dx.hypot(dy) <= DRAG_THRESHOLD_PX {
             return;
         }
-        let us = held.axis.us(self.sight.seen.share(at.x).clamp(0.0, 1.0));
-        let to = if down.abs() > DROPPED {
+        let x_fraction = self.viewport.layout.x_fraction(at.x);
+        let us = dragged.axis.us(x_fraction.clamp(0.0, 1.0));
+        let to = if dy.abs() > DROP_DISTANCE_PX {
             ArrivalMove::Drop
         } else {
             // People write whole milliseconds. At the right edge, it arrives after everything else.
             ArrivalMove::To(SimTime((us / 1000 + 1) * 1000))
         };
-        let (sent, last) = (held.sent, held.last.replace(to));
-        drop(holding);
-        if last != Some(to) {
-            let continues = last.is_some();
-            self.on_move.0.emit(Moved {
-                sent,
-                to,
-                continues,
-            });
+        let (sent, last_move) = (dragged.sent, dragged.last_move.replace(to));
+        drop(guard);
+        if last_move != Some(to) {
+            self.emit_move(sent, to, last_move.is_some());
         }
     }
 
-    fn let_go(&self, _: &PointerEvent) {
-        if let Some(held) = self.held.take() {
-            self.active.set(Some(DiagramItem::Message(held.sent)));
-            self.redraw.force_update();
+    fn end_drag(&self, _: &PointerEvent) {
+        if let Some(dragged) = self.dragged.take() {
+            self.active.set(Some(DiagramItem::Message(dragged.sent)));
+            self.rerender.force_update();
         }
     }
 }

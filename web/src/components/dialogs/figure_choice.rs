@@ -1,52 +1,47 @@
-//! The part of Share in which a teacher chooses the controls and the lanes of a figure, and sees the result.
+//! The part of the Share dialog in which a teacher chooses what an embedded figure shows, and previews it.
+//!
+//! The choices are the playground's controls, and the *lanes*: the read guarantees that the picture of live traffic can show.
 
 use playground::{Activity, Control, Selection};
 use run_index::READ_PROMISES;
 use text::tr;
 use yew::prelude::*;
 
-/// The properties of the choice.
 #[derive(PartialEq, Properties)]
 pub struct Props {
-    /// What is chosen.
+    /// The controls and lanes that are chosen.
     pub selection: Selection,
     /// Only live traffic has lanes.
     pub activity: Activity,
     /// The URL of the figure.
     pub url: AttrValue,
-    /// Hears another choice.
+    /// Called with the new selection.
     pub onchange: Callback<Selection>,
 }
 
-/// A fold with a box for each control and lane. Its preview is the figure itself, so it loads only once the fold is open.
+/// A collapsible section with a checkbox for each control and lane. The preview is the figure itself, so it loads only when opened.
 #[component]
 pub fn FigureChoice(props: &Props) -> Html {
     let (is_open, selection) = (use_state_eq(|| false), &props.selection);
     let ontoggle = {
         let is_open = is_open.setter();
         Callback::from(move |event: Event| {
-            let fold = event.target_dyn_into::<web_sys::Element>();
-            is_open.set(fold.is_some_and(|fold| fold.has_attribute("open")));
+            let details = event.target_dyn_into::<web_sys::Element>();
+            is_open.set(details.is_some_and(|details| details.has_attribute("open")));
         })
     };
-    let flip = |name: &str, checked: bool, next: Selection| {
+    let checkbox = |name: &str, checked: bool, next: Selection| {
         let onchange = props.onchange.reform(move |_: Event| next.clone());
         html! { <label class="flip"><input type="checkbox" {checked} {onchange}/><span>{ name }</span></label> }
     };
-    let control = |it: Control| {
-        flip(
-            it.name(),
-            selection.offers(&it),
-            selection.toggling_control(&it),
-        )
+    let control = |choice: Control| {
+        let next = selection.toggling_control(&choice);
+        checkbox(choice.name(), selection.offers(&choice), next)
     };
     let lane = |promise| {
         let is_shown = selection.cards().contains(&promise);
-        flip(
-            tr(promise.title()),
-            is_shown,
-            selection.toggling_lane(promise),
-        )
+        let next = selection.toggling_lane(promise);
+        checkbox(tr(promise.title()), is_shown, next)
     };
     html! {
         <details class="figure-choice" {ontoggle}>

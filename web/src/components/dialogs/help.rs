@@ -1,4 +1,4 @@
-//! Help on one screen: what visitors can do, the first signs on the stage, the keys and the version. The other signs and keys are folded.
+//! The help dialog: what users can do, the legend of the stage, the keyboard shortcuts, and the version.
 
 use app_logic::texts::help::{KEYS, MORE_KEYS, THINGS_TO_DO};
 use text::tr;
@@ -8,23 +8,23 @@ use crate::app::context::AppProps;
 use crate::components::dialogs::modal::Modal;
 use crate::components::stage::legend;
 
-/// The dialog.
+/// The dialog. The rest of the legend and the rarer shortcuts are collapsed.
 #[component]
-pub fn Keys(props: &AppProps) -> Html {
+pub fn HelpDialog(props: &AppProps) -> Html {
     html! {
         <Modal app={props.app.clone()} class="help" title={tr!(context: "the help of the page", "Help")}>
             <ul>
-                for thing in THINGS_TO_DO { <li>{ tr(thing) }</li> }
+                for suggestion in THINGS_TO_DO { <li>{ tr(suggestion) }</li> }
             </ul>
             <h3>{ tr!("On the stage") }</h3>
-            { legend::first_signs() }
-            <details><summary>{ tr!("More signs") }</summary>{ legend::more_signs() }</details>
+            { legend::basic_legend() }
+            <details><summary>{ tr!("More signs") }</summary>{ legend::extended_legend() }</details>
             <div class="keyboard">
                 <h3>{ tr!(context: "of the keyboard", "Keys") }</h3>
-                { keys(&KEYS) }
+                { shortcut_list(&KEYS) }
                 <details>
                     <summary>{ tr!("More keys") }</summary>
-                    { keys(&MORE_KEYS) }
+                    { shortcut_list(&MORE_KEYS) }
                     <p>{ tr!("A field or a slider that has the focus keeps its own keys.") }</p>
                 </details>
             </div>
@@ -36,10 +36,10 @@ pub fn Keys(props: &AppProps) -> Html {
     }
 }
 
-fn keys(keys: &[(&'static str, &'static str)]) -> Html {
+fn shortcut_list(keys: &[(&'static str, &'static str)]) -> Html {
     html! {
         <dl class="keys">
-            for (key, does) in keys { <div><dt><kbd translate="no">{ text::language::tr_in("key of the keyboard", key) }</kbd></dt><dd>{ tr(does) }</dd></div> }
+            for (key, action) in keys { <div><dt><kbd translate="no">{ text::language::tr_in("key of the keyboard", key) }</kbd></dt><dd>{ tr(action) }</dd></div> }
         </dl>
     }
 }

@@ -1,5 +1,6 @@
-//! What the visitor can do to a replica or a link, or let a client do: a small dialog next to it on the stage. On a
-//! phone, the dialog is below the stage.
+//! The context menu of a replica, client, link or message on the stage (the picture of the run).
+//!
+//! The menu lists commands such as crash, cut or write, and opens next to its owner, or below the stage on a phone.
 
 use app_logic::scenario_changes::commands::{self, CommandGroup};
 use replication::primitives::ids::Place;
@@ -11,16 +12,16 @@ use web_sys::{Element, HtmlElement};
 use yew::prelude::*;
 
 use crate::app::context::AppContext;
-use crate::components::dialogs::actions::button;
-use crate::components::dialogs::requests::requests;
+use crate::components::dialogs::actions::command_button;
+use crate::components::dialogs::requests::request_controls;
 use crate::platform;
 
-/// How far the menu stays from the edges of the stage, in pixels.
-const MARGIN: f64 = 8.0;
+/// How far the menu stays from its owner and from the edges of the stage.
+const MARGIN_PX: f64 = 8.0;
 
 /// What a menu belongs to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Whose {
+pub enum MenuOwner {
     /// A replica or a client.
     Place(Place),
     /// A link.
@@ -29,42 +30,39 @@ pub enum Whose {
     Message(Seq),
 }
 
-/// What the menu belongs to, and where that is.
 #[derive(PartialEq, Properties)]
 pub struct Props {
-    /// The context.
     pub app: AppContext,
-    /// What the menu belongs to.
-    pub whose: Whose,
-    /// The place of that, in pixels of the stage.
-    pub beside: Rect,
+    pub owner: MenuOwner,
+    /// The owner's bounds, in pixels of the stage.
+    pub anchor: Rect,
     /// The width of the stage.
     pub width: f64,
     /// The height of the stage.
     pub height: f64,
 }
 
-/// The menu of a replica or a client.
+/// The menu. It takes the focus when it opens, and gives it back when it closes.
 #[component]
 pub fn Menu(props: &Props) -> Html {
     let Props {
         app,
-        whose,
-        beside,
+        owner,
+        anchor,
         width,
         height,
     } = props;
     let menu = use_node_ref();
     {
-        let (menu, beside, width, height) = (menu.clone(), *beside, *width, *height);
-        // This runs after each drawing, because the menu may have grown.
+        let (menu, anchor, width, height) = (menu.clone(), *anchor, *width, *height);
+        // Positions the menu after each render, because it may have grown.
         use_effect(move || {
             if let Some(menu) = menu.cast::<HtmlElement>() {
                 let (w, h) = platform::size_of(&menu);
-                let left = left_of(beside, w, width);
-                let top = (beside.centre().y - h / 2.0)
-                    .min(height - h - MARGIN)
-                    .max(MARGIN);
+                let left = menu_left(anchor, w, width);
+                let top = (anchor.centre().y - h / 2.0)
+                    .min(height - h - MARGIN_PX)
+                    .max(MARGIN_PX);
                 platform::put_at(&menu, left, top);
             }
         });
@@ -75,36 +73,35 @@ pub fn Menu(props: &Props) -> Html {
             let menu = menu.cast::<Element>();
             let opener = platform::focused();
             // On a phone the menu is below the stage. The stage is scrolled into view, so that both can be seen.
-            let before = platform::scrolled();
+            let scroll_before = platform::scrolled();
             if let Some(stage) = menu.as_ref().and_then(|menu| menu.parent_element()) {
                 platform::bring_into_sight(&stage);
             }
-            let moved = platform::scrolled();
-            platform::focus(menu.as_ref().and_then(|menu| {
-                menu.query_selector(".body button, .body select")
-                    .ok()
-                    .flatten()
-            }));
-            // When the menu closes, the element that opened it gets the focus back, unless the focus is elsewhere by
-            // then.
+            let scroll_after = platform::scrolled();
+            let controls = ".body button, .body select";
+            platform::focus(
+                menu.as_ref()
+                    .and_then(|menu| menu.query_selector(controls).ok()?),
+            );
+            // On closing, undo that scroll and return the focus to the opener, unless the user has moved either meanwhile.
             move || {
-                if moved != before && platform::scrolled() == moved {
-                    platform::scroll_to(before);
+                if scroll_after != scroll_before && platform::scrolled() == scroll_after {
+                    platform::scroll_to(scroll_before);
                 }
                 let focused = platform::focused();
-                let inside =
+                let is_inside =
                     menu.is_some_and(|menu| menu.contains(focused.as_ref().map(AsRef::as_ref)));
-                if inside || focused.is_none_or(|focused| focused.tag_name() == "BODY") {
+                if is_inside || focused.is_none_or(|focused| focused.tag_name() == "BODY") {
                     platform::focus(opener);
                 }
             }
         });
     }
-    let tabs = use_mut_ref(|| false);
+    let was_tab_pressed = use_mut_ref(|| false);
     let onkeydown = {
-        let (app, tabs) = (app.clone(), tabs.clone());
+        let (app, was_tab_pressed) = (app.clone(), was_tab_pressed.clone());
         Callback::from(move |event: KeyboardEvent| {
-            tabs.replace(event.key() == "Tab");
+            was_tab_pressed.replace(event.key() == "Tab");
             if event.key() == "Escape" {
                 event.stop_propagation();
                 app.close_overlay();
@@ -118,15 +115,15 @@ pub fn Menu(props: &Props) -> Html {
         Callback::from(move |event: FocusEvent| {
             let to = event.related_target().and_then(|to| to.dyn_into().ok());
             let menu = menu.cast::<Element>();
-            let inside = menu.is_some_and(|menu| menu.contains(to.as_ref()));
-            if tabs.take() && !inside {
+            let is_inside = menu.is_some_and(|menu| menu.contains(to.as_ref()));
+            if was_tab_pressed.take() && !is_inside {
                 app.close_overlay();
             }
         })
     };
     let names = &app.store().scenario.names;
-    let (name, body) = match *whose {
-        Whose::Place(place) => {
+    let (name, body) = match *owner {
+        MenuOwner::Place(place) => {
             let groups = match place {
                 Place::Node(node) => app.with(|run, _| commands::of_node(run, node)),
                 Place::Client(_) => app
@@ -136,21 +133,21 @@ pub fn Menu(props: &Props) -> Html {
             };
             let body = html! {
                 <>
-                    if let Place::Client(client) = place { { requests(app, client) } }
-                    { for groups.iter().map(|each| group(app, each)) }
-                    <Links app={app.clone()} {place}/>
+                    if let Place::Client(client) = place { { request_controls(app, client) } }
+                    { for groups.iter().map(|group| group_view(app, group)) }
+                    <LinkPicker app={app.clone()} {place}/>
                 </>
             };
             (names.place(place).to_owned(), body)
         }
-        Whose::Link(one, other) => {
-            let name = format!("{} ↔ {}", names.place(one), names.place(other));
-            (name, link(app, (one, other)))
+        MenuOwner::Link(from, to) => {
+            let name = format!("{} ↔ {}", names.place(from), names.place(to));
+            (name, link_body(app, (from, to)))
         }
-        Whose::Message(seq) => {
+        MenuOwner::Message(seq) => {
             let message = app.with(|run, index| commands::of_message(run, index, seq));
             let body = match message {
-                Some(message) => group(app, &message),
+                Some(message) => group_view(app, &message),
                 None => html! { <p>{ tr!("It is no longer on the wire.") }</p> },
             };
             (tr!("This message").to_owned(), body)
@@ -167,54 +164,51 @@ pub fn Menu(props: &Props) -> Html {
     }
 }
 
-/// The left edge of a menu of width `w`: to the right of what it belongs to if there is room, or else to the left, or
-/// else as far to the right as possible.
-fn left_of(beside: Rect, w: f64, room: f64) -> f64 {
-    let (right, left) = (beside.right() + MARGIN, beside.x - w - MARGIN);
-    match right + w + MARGIN <= room {
-        true => right,
-        false if left >= MARGIN => left,
-        false => (room - w - MARGIN).max(MARGIN),
+/// The left edge of a menu of width `w`: right of the anchor if it fits, or else left of it, or else at the stage's right edge.
+fn menu_left(anchor: Rect, w: f64, stage_width: f64) -> f64 {
+    let (right, left) = (anchor.right() + MARGIN_PX, anchor.x - w - MARGIN_PX);
+    if right + w + MARGIN_PX <= stage_width {
+        right
+    } else if left >= MARGIN_PX {
+        left
+    } else {
+        (stage_width - w - MARGIN_PX).max(MARGIN_PX)
     }
 }
 
-/// What the visitor can do to a link, and to the messages on it.
-fn link(app: &AppContext, ends: (Place, Place)) -> Html {
-    let (own, messages) = app.with(|run, index| {
-        (
-            commands::of_link(run, ends),
-            commands::of_messages(run, index, ends),
-        )
-    });
+/// The commands for a link, and for the messages on it.
+fn link_body(app: &AppContext, ends: (Place, Place)) -> Html {
+    let link_commands = app.with(|run, _| commands::of_link(run, ends));
+    let messages = app.with(|run, index| commands::of_messages(run, index, ends));
     html! {
         <>
-            { group(app, &own) }
-            { for messages.iter().map(|each| group(app, each)) }
+            { group_view(app, &link_commands) }
+            { for messages.iter().map(|group| group_view(app, group)) }
         </>
     }
 }
 
-fn group(app: &AppContext, group: &CommandGroup) -> Html {
+fn group_view(app: &AppContext, group: &CommandGroup) -> Html {
     html! {
         <div class="group">
             if !group.says.is_empty() { <p>{ &group.says }</p> }
             if !group.commands.is_empty() {
-                <div class="commands">{ for group.commands.iter().map(|command| button(app, command, None)) }</div>
+                <div class="commands">{ for group.commands.iter().map(|command| command_button(app, command, None)) }</div>
             }
         </div>
     }
 }
 
 #[derive(PartialEq, Properties)]
-struct LinksProps {
+struct LinkPickerProps {
     app: AppContext,
     place: Place,
 }
 
-/// The links of a place in a list, for visitors who can't point at one on the stage.
+/// A list of the links of a replica or client, for users who can't point at one on the stage.
 #[component]
-fn Links(props: &LinksProps) -> Html {
-    let LinksProps { app, place } = props;
+fn LinkPicker(props: &LinkPickerProps) -> Html {
+    let LinkPickerProps { app, place } = props;
     let chosen = use_state(|| None::<usize>);
     let names = &app.store().scenario.names;
     let others = app.with(|run, _| commands::neighbours(run, *place));
@@ -222,19 +216,19 @@ fn Links(props: &LinksProps) -> Html {
         let chosen = chosen.setter();
         Callback::from(move |event: Event| chosen.set(platform::changed(&event)))
     };
-    let other = chosen.and_then(|number| others.get(number));
+    let other = chosen.and_then(|index| others.get(index));
     html! {
         <div class="group">
             <label>
                 { tr!("One of its links") }
                 <select {onchange}>
                     <option key="choose" value="" selected={chosen.is_none()}>{ tr!("choose…") }</option>
-                    for (number, other) in others.iter().enumerate() {
-                        <option key={number} value={number.to_string()} selected={*chosen == Some(number)}>{ tr!(context: "a link to a replica or a client", "to {place}", place = names.place(*other)) }</option>
+                    for (index, other) in others.iter().enumerate() {
+                        <option key={index} value={index.to_string()} selected={*chosen == Some(index)}>{ tr!(context: "a link to a replica or a client", "to {place}", place = names.place(*other)) }</option>
                     }
                 </select>
             </label>
-            { for other.map(|other| link(app, (*place, *other))) }
+            { for other.map(|other| link_body(app, (*place, *other))) }
         </div>
     }
 }

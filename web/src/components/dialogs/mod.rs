@@ -1,4 +1,4 @@
-//! What opens above the page.
+//! Dialogs, context menus and popovers, and the forms inside them.
 
 pub mod actions;
 mod figure_choice;

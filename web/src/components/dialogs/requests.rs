@@ -1,4 +1,4 @@
-//! Forms that let a client write or read what the visitor chooses.
+//! The forms in a client's context menu, with which the user makes that client write or read a key at the cursor.
 
 use app_logic::scenario_changes::one_click;
 use app_logic::scenario_changes::requests;
@@ -12,22 +12,20 @@ use yew::prelude::*;
 use crate::app::context::AppContext;
 use crate::platform::value_of;
 
-/// The properties of the forms.
 #[derive(PartialEq, Properties)]
 pub struct Props {
-    /// The context.
     pub app: AppContext,
-    /// The client.
+    /// The client's ID.
     pub client: u8,
 }
 
 /// What a client can be asked to do. In the playground, two buttons act at once, and the forms open on request.
-pub fn requests(app: &AppContext, client: ClientId) -> Html {
-    let forms = html! { <Wishes app={app.clone()} client={client.0}/> };
+pub fn request_controls(app: &AppContext, client: ClientId) -> Html {
+    let forms = html! { <RequestForms app={app.clone()} client={client.0}/> };
     if !app.store().is_playground() {
         return forms;
     }
-    let act = |press| {
+    let send_now = |press| {
         app.run_callback(move |app, _| {
             app.intervene(&[app.with(|run, _| one_click::entry(run, press))])
         })
@@ -35,8 +33,8 @@ pub fn requests(app: &AppContext, client: ClientId) -> Html {
     html! {
         <>
             <div class="row at-once">
-                <button type="button" onclick={act(Press::Write(client))}>{ tr!(context: "button", "Write") }</button>
-                <button type="button" onclick={act(Press::Read(client))}>{ tr!(context: "button", "Read") }</button>
+                <button type="button" onclick={send_now(Press::Write(client))}>{ tr!(context: "button", "Write") }</button>
+                <button type="button" onclick={send_now(Press::Read(client))}>{ tr!(context: "button", "Read") }</button>
             </div>
             <details><summary>{ tr!("Choose the value") }</summary>{ forms }</details>
         </>
@@ -45,120 +43,111 @@ pub fn requests(app: &AppContext, client: ClientId) -> Html {
 
 /// Two small forms: one to write, one to read.
 #[component]
-pub fn Wishes(props: &Props) -> Html {
+pub fn RequestForms(props: &Props) -> Html {
     let Props { app, client } = props;
     let scenario = &app.store().scenario;
     let names = &scenario.names;
     let name = names.client(ClientId(*client));
-    // A request goes into the story's document, so it has the names as they are written.
-    let written = &names.clients[usize::from(*client)];
-    let (value, read) = (use_node_ref(), use_node_ref());
-    let (w, r, path) = (use_node_ref(), use_node_ref(), use_node_ref());
-    let (key, way) = (use_state(|| 0usize), use_state(|| 0usize));
+    // A request goes into the scenario's JSON, so it needs the untranslated names.
+    let raw_name = &names.clients[usize::from(*client)];
+    let (value_field, read_key_field) = (use_node_ref(), use_node_ref());
+    let (w_field, r_field, path_field) = (use_node_ref(), use_node_ref(), use_node_ref());
+    let (key_index, kind_index) = (use_state(|| 0usize), use_state(|| 0usize));
     let (stream, policy, paths) = app.with(|run, _| {
         let settings = run.settings();
-        let paths: Vec<String> = settings
-            .paths
-            .iter()
-            .map(|path| path.name.clone())
-            .collect();
-        (settings.stream, settings.reads, paths)
+        let paths = settings.paths.iter().map(|path| path.name.clone());
+        (settings.stream, settings.reads, paths.collect::<Vec<_>>())
     });
-    let ways = requests::ways(scenario, KeyId(*key as u8), stream == Stream::Statement);
-    let does = ways[(*way).min(ways.len() - 1)];
-    let (of_items, proposal) = requests::proposal(scenario, &ways);
+    let is_statement_based = stream == Stream::Statement;
+    let write_kinds = requests::ways(scenario, KeyId(*key_index as u8), is_statement_based);
+    let write_kind = write_kinds[(*kind_index).min(write_kinds.len() - 1)];
+    let (is_set, proposal) = requests::proposal(scenario, &write_kinds);
     let shown_proposal = language::name(&proposal).to_owned();
-    let write = {
-        let (app, name, value, w) = (app.clone(), written.clone(), value.clone(), w.clone());
-        let key = names.keys.get(*key).cloned().unwrap_or_default();
+    let on_write = {
+        let (app, name) = (app.clone(), raw_name.clone());
+        let (value_field, w_field) = (value_field.clone(), w_field.clone());
+        let key = names.keys.get(*key_index).cloned().unwrap_or_default();
         Callback::from(move |event: SubmitEvent| {
             event.prevent_default();
-            let (value, w) = (value_of(&value), value_of(&w));
+            let (value, w) = (value_of(&value_field), value_of(&w_field));
             let is_proposed = value == language::name(&proposal);
             let value = if is_proposed { &proposal } else { &value };
-            app.intervene(&[requests::write(&name, &key, does, value, &w)]);
+            app.intervene(&[requests::write(&name, &key, write_kind, value, &w)]);
             app.close_overlay();
         })
     };
-    let look = {
-        let (app, name) = (app.clone(), written.clone());
-        let (read, r, path) = (read.clone(), r.clone(), path.clone());
-        let all = names.keys.clone();
+    let on_read = {
+        let (app, name) = (app.clone(), raw_name.clone());
+        let fields = [&read_key_field, &r_field, &path_field].map(NodeRef::clone);
+        let all_keys = names.keys.clone();
         Callback::from(move |event: SubmitEvent| {
             event.prevent_default();
-            let keys = match value_of(&read) {
-                key if key.is_empty() => all.clone(),
-                key => vec![key],
+            let [key, r, path] = fields.each_ref().map(value_of);
+            let keys = if key.is_empty() {
+                all_keys.clone()
+            } else {
+                vec![key]
             };
-            app.intervene(&[requests::read(
-                &name,
-                &keys,
-                &value_of(&r),
-                &value_of(&path),
-            )]);
+            app.intervene(&[requests::read(&name, &keys, &r, &path)]);
             app.close_overlay();
         })
     };
-    // The first option of each list has `selected`. Otherwise the browser selects the option that is inserted first,
-    // which may be another one.
-    let choose = |state: &UseStateHandle<usize>, other: Option<&UseStateHandle<usize>>| {
-        let (state, other) = (state.setter(), other.map(UseStateHandle::setter));
+    // Stores the index of the selected option, and resets the list that depends on it. The first option of each list has `selected`,
+    // because otherwise the browser selects the option that is inserted first, which may be another one.
+    let on_select = |state: &UseStateHandle<usize>, dependent: Option<&UseStateHandle<usize>>| {
+        let (state, dependent) = (state.setter(), dependent.map(UseStateHandle::setter));
         Callback::from(move |event: Event| {
             let select = event.target_dyn_into::<HtmlSelectElement>();
             state.set(select.map_or(0, |select| select.selected_index().max(0) as usize));
-            if let Some(other) = &other {
-                other.set(0);
+            if let Some(dependent) = &dependent {
+                dependent.set(0);
             }
         })
     };
-    let keys = || {
-        names
-            .keys
-            .iter()
-            .map(|key| html! { <option value={key.clone()}>{ language::name(key) }</option> })
-    };
-    let busy = app.with(|run, _| {
-        run.clients()
-            .get(usize::from(*client))
-            .is_some_and(|client| client.busy.is_some())
+    let key_option =
+        |key: &String| html! { <option value={key.clone()}>{ language::name(key) }</option> };
+    let is_busy = app.with(|run, _| {
+        let clients = run.clients();
+        let view = clients.get(usize::from(*client));
+        view.is_some_and(|view| view.busy.is_some())
     });
 
     html! {
         <>
             <p>
-                if busy { { tr!("{name} is waiting for an answer, and will do this afterwards.") } }
+                if is_busy { { tr!("{name} is waiting for an answer, and will do this afterwards.") } }
                 else if !app.store().is_playground() { { tr!("{name} will do it now: press play to watch.") } }
             </p>
-            <form onsubmit={write}>
+            <form onsubmit={on_write}>
                 <div class="row">
-                    <label>{ tr!(context: "of a database", "Key") }<select onchange={choose(&key, Some(&way))}>{ for keys() }</select></label>
+                    <label>{ tr!(context: "of a database", "Key") }<select onchange={on_select(&key_index, Some(&kind_index))}>{ for names.keys.iter().map(key_option) }</select></label>
                     <label>
                         { tr!(context: "label: which kind of write", "What") }
-                        <select key={*key} onchange={choose(&way, None)}>
-                            for (i, way) in ways.iter().enumerate() { <option value={way.name} selected={i == 0}>{ way.words }</option> }
+                        <select key={*key_index} onchange={on_select(&kind_index, None)}>
+                            for (i, kind) in write_kinds.iter().enumerate() { <option value={kind.name} selected={i == 0}>{ kind.words }</option> }
                         </select>
                     </label>
-                    if does.asks_for_value() {
-                        <label>{ if of_items { tr!(context: "of a set", "Item") } else { tr!("New value") } }<input ref={value} type="text" value={shown_proposal} maxlength="40"/></label>
+                    if write_kind.asks_for_value() {
+                        <label>{ if is_set { tr!(context: "of a set", "Item") } else { tr!("New value") } }<input ref={value_field} type="text" value={shown_proposal} maxlength="40"/></label>
                     }
-                    { quorum(scenario, "W", &w) }
+                    { quorum_select(scenario, "W", &w_field) }
                 </div>
                 <button type="submit">{ tr!(context: "button", "Write") }</button>
             </form>
-            <form onsubmit={look}>
+            <form onsubmit={on_read}>
                 <div class="row">
                     <label>
                         { tr!(context: "of a database", "Key") }
-                        <select ref={read}>
-                            { for keys() }
+                        <select ref={read_key_field}>
+                            { for names.keys.iter().map(key_option) }
                             if names.keys.len() > 1 { <option value="">{ tr!("all of them, in one view") }</option> }
                         </select>
                     </label>
-                    { quorum(scenario, "R", &r) }
+                    { quorum_select(scenario, "R", &r_field) }
                     if matches!(policy, ReadPolicy::LagBudget { .. }) && paths.len() > 1 {
                         <label>
                             { tr!("Read path") }
-                            <select ref={path}>
+                            <select ref={path_field}>
                                 for (i, path) in paths.iter().enumerate() { <option value={path.clone()} selected={i == 0}>{ text::language::name(path) }</option> }
                             </select>
                         </label>
@@ -170,8 +159,8 @@ pub fn Wishes(props: &Props) -> Html {
     }
 }
 
-/// Leaderless: the W or R for this request only.
-fn quorum(scenario: &Scenario, which: &'static str, select: &NodeRef) -> Html {
+/// In a leaderless system, a list that overrides the quorum size W or R for this request only.
+fn quorum_select(scenario: &Scenario, which: &'static str, select: &NodeRef) -> Html {
     if scenario.structure.kind != ProtocolKind::Leaderless {
         return Html::default();
     }

@@ -1,4 +1,6 @@
-//! The row of Share that saves a SCORM package. `web/js/scorm/save.js` makes it, and is loaded only then.
+//! The row of the Share dialog that downloads a SCORM package (a graded module for a learning platform).
+//!
+//! `web/js/scorm/save.js` builds the package, and is loaded only then.
 
 use app_logic::links::sharing::Assignment;
 use gloo_events::EventListener;
@@ -8,13 +10,13 @@ use yew::prelude::*;
 
 use crate::platform::{self, files};
 
-/// The script in the site. The page that is a single file has an element with this id instead.
+/// The script's path. The single-file build has an element with this ID instead.
 const SCRIPT: &str = "scorm/save.js";
 
 const NOT_LOADED: &str =
     msg!("The package can’t be made: a script did not load. Check your connection, and try again.");
 
-/// What a package of one figure has.
+/// The contents of a package with one figure.
 #[derive(Clone, PartialEq)]
 pub struct Package {
     /// The figure, as HTML.
@@ -23,42 +25,42 @@ pub struct Package {
     pub assignment: Assignment,
 }
 
-/// The properties of the row.
 #[derive(PartialEq, Properties)]
 pub struct Props {
     /// The package of the open run.
     pub package: Package,
-    /// Hears how the saving goes.
-    pub told: Callback<String>,
+    /// Called with each status message.
+    pub on_status: Callback<String>,
 }
 
 /// A list of packages, and a button that saves one.
 #[component]
 pub fn Scorm(props: &Props) -> Html {
-    let list = use_node_ref();
+    let select = use_node_ref();
     let onclick = {
-        let (list, package, told) = (list.clone(), props.package.clone(), props.told.clone());
+        let (select, package) = (select.clone(), props.package.clone());
+        let on_status = props.on_status.clone();
         Callback::from(move |_: MouseEvent| {
-            told.emit(tr!("Saving…").to_owned());
-            if save(&platform::value_of(&list), &package, &told).is_err() {
-                told.emit(tr(NOT_LOADED).to_owned());
+            on_status.emit(tr!("Saving…").to_owned());
+            if save(&platform::value_of(&select), &package, &on_status).is_err() {
+                on_status.emit(tr(NOT_LOADED).to_owned());
             }
         })
     };
-    let this = match props.package.assignment {
+    let open_run = match props.package.assignment {
         Assignment::Exercise | Assignment::Puzzle => ("exercise", tr!("This exercise")),
         Assignment::Playground | Assignment::Story => ("figure", tr!("This figure")),
     };
     let is_one_file =
         platform::document().is_some_and(|page| page.get_element_by_id(SCRIPT).is_some());
-    let contents = [this, ("lessons", tr!("All lessons"))];
+    let contents = [open_run, ("lessons", tr!("All lessons"))];
     let contents = &contents[..if is_one_file { 1 } else { 2 }];
     html! {
         <div class="shared">
             <label for="share-scorm">{ tr!("Package for Moodle or Canvas, with a grade") }</label>
-            <select id="share-scorm" ref={list}>
-                for (place, (content, name)) in contents.iter().enumerate() {
-                    <option value={format!("{content} 1.2")} selected={place == 0}>{ format!("{name} (SCORM 1.2)") }</option>
+            <select id="share-scorm" ref={select}>
+                for (index, (content, name)) in contents.iter().enumerate() {
+                    <option value={format!("{content} 1.2")} selected={index == 0}>{ format!("{name} (SCORM 1.2)") }</option>
                     <option value={format!("{content} 2004")}>{ format!("{name} (SCORM 2004)") }</option>
                 }
             </select>
@@ -67,8 +69,8 @@ pub fn Scorm(props: &Props) -> Html {
     }
 }
 
-/// Starts the script. It finds its task on its own tag, and leaves its answer there.
-fn save(chosen: &str, package: &Package, told: &Callback<String>) -> Result<(), JsValue> {
+/// Starts the script. It reads its arguments from the attributes of its own tag, and writes its answer there.
+fn save(chosen: &str, package: &Package, on_status: &Callback<String>) -> Result<(), JsValue> {
     let document = platform::document().ok_or(JsValue::NULL)?;
     let script = files::script(SCRIPT)?;
     for (name, value) in [
@@ -81,10 +83,10 @@ fn save(chosen: &str, package: &Package, told: &Callback<String>) -> Result<(), 
         script.set_attribute(name, value)?;
     }
     for event in ["answer", "error"] {
-        let (told, tag) = (told.clone(), script.clone());
+        let (on_status, tag) = (on_status.clone(), script.clone());
         let listener = EventListener::once(&script, event, move |_| {
             let answer = tag.get_attribute("data-answer");
-            told.emit(answer.unwrap_or_else(|| tr(NOT_LOADED).to_owned()));
+            on_status.emit(answer.unwrap_or_else(|| tr(NOT_LOADED).to_owned()));
             tag.remove();
         });
         listener.forget();

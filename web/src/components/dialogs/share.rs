@@ -1,4 +1,4 @@
-//! Everything by which a page can be taken elsewhere: a link, and for a run also a figure, files and a package.
+//! The Share dialog: a link to the page, and for a run also embed codes, downloadable files and a SCORM package.
 
 use app_logic::links::address::Theme;
 use app_logic::links::sharing::{CLASS_LINK, Opening, Presentation, Shareable, SharedRun};
@@ -16,7 +16,7 @@ use crate::components::dialogs::scorm::Package;
 use crate::components::widgets::copy_field::CopyField;
 use crate::platform;
 
-/// The colours of what is shared.
+/// The colour themes that a shared link can ask for.
 const THEMES: [(&str, Option<Theme>); 3] = [
     (msg!("Like the reader’s device"), None),
     (msg!("Always light"), Some(Theme::Light)),
@@ -28,13 +28,13 @@ const THEMES: [(&str, Option<Theme>); 3] = [
 pub fn Share(props: &AppProps) -> Html {
     let app = &props.app;
     let shareable = sharing::shareable(app);
-    let shown = sharing::presentation(shareable.run().map(|run| &*run.scenario));
-    let theme = use_state(|| shown.theme);
+    let current = sharing::presentation(shareable.run().map(|run| &*run.scenario));
+    let theme = use_state(|| current.theme);
     let presentation = Presentation {
         theme: *theme,
-        ..shown
+        ..current
     };
-    // A friend should see what the visitor sees.
+    // A link opens at the cursor, so that its recipient sees what the sender sees. After the end, it opens at the start.
     let opening = use_state(|| match app.run().end_reason() {
         None => Opening::Cursor,
         Some(_) => Opening::Start,
@@ -44,7 +44,7 @@ pub fn Share(props: &AppProps) -> Html {
         theme.set(chosen.and_then(|index| THEMES.get(index)?.1));
     });
     let (site, (title, contents)) = (platform::site(), shareable.description());
-    let has_late_settings = shareable.run().is_some_and(|SharedRun { scenario, .. }| {
+    let has_mid_run_changes = shareable.run().is_some_and(|SharedRun { scenario, .. }| {
         from_the_start(scenario).is_ok_and(|whole| whole.script.len() != scenario.script.len())
     });
     html! {
@@ -54,14 +54,14 @@ pub fn Share(props: &AppProps) -> Html {
             if !site.starts_with("http") {
                 <p>{ tr!("You have opened this page from a file, so these links work only on this computer. To share one, open the site on the web.") }</p>
             }
-            if has_late_settings {
+            if has_mid_run_changes {
                 <p>{ tr!("You have changed settings during the run. If a link or a figure starts at the beginning, they apply from there. So it can end differently.") }</p>
             }
             <label class="field">
                 <span>{ tr!("Colours") }</span>{ " " }
                 <select onchange={ontheme}>
-                    for (index, (name, each)) in THEMES.iter().enumerate() {
-                        <option value={index.to_string()} selected={*each == presentation.theme}>{ tr(name) }</option>
+                    for (index, (name, value)) in THEMES.iter().enumerate() {
+                        <option value={index.to_string()} selected={*value == presentation.theme}>{ tr(name) }</option>
                     }
                 </select>
             </label>
@@ -70,8 +70,8 @@ pub fn Share(props: &AppProps) -> Html {
                 <CopyField id="share-class" name={tr(CLASS_LINK)} rows="2" text={link}/>
             }
             if let Some(run) = shareable.run() {
-                { moment(run, &opening, tr!("The link opens at this moment")) }
-                <Figure app={app.clone()} run={run.clone()} {presentation}/>
+                { cursor_checkbox(run, &opening, tr!("The link opens at this moment")) }
+                <EmbedOptions app={app.clone()} run={run.clone()} {presentation}/>
             } else if matches!(shareable, Shareable::Designs(_)) {
                 <Saving app={app.clone()} theme={presentation.theme} scenario={app.store().scenario.clone()}/>
             }
@@ -80,7 +80,7 @@ pub fn Share(props: &AppProps) -> Html {
 }
 
 #[derive(PartialEq, Properties)]
-struct FigureProps {
+struct EmbedProps {
     app: AppContext,
     run: SharedRun,
     presentation: Presentation,
@@ -88,17 +88,18 @@ struct FigureProps {
 
 /// The embed codes, the files and the packages of a run.
 #[component]
-fn Figure(
-    FigureProps {
+fn EmbedOptions(
+    EmbedProps {
         app,
         run,
         presentation,
-    }: &FigureProps,
+    }: &EmbedProps,
 ) -> Html {
     // A figure for a course should not begin with its answer.
     let opening = use_state(|| Opening::Start);
     let selection = use_state(|| Selection::clone(&app.store().selection));
-    let activity = Activity::of(&run.scenario).filter(|_| app.store().is_playground());
+    let is_playground = app.store().is_playground();
+    let activity = is_playground.then(|| Activity::of(&run.scenario)).flatten();
     let address = run.address(*opening).clone();
     let figure = match activity {
         Some(activity) => address.with_selection(&selection, activity),
@@ -123,24 +124,24 @@ fn Figure(
                 <summary>{ tr!("Another embed code") }</summary>
                 <CopyField id="share-element" name={tr!("Figure that sets its own height (needs scripts in your page)")} rows="3" text={codes.element}/>
             </details>
-            { moment(run, &opening, tr!("The figures start at this moment")) }
+            { cursor_checkbox(run, &opening, tr!("The figures start at this moment")) }
             <Saving app={app.clone()} theme={presentation.theme} scenario={run.scenario.clone()} {package}/>
             <a class="quiet" href="embedding.html" target="_blank">{ tr!("How to put a figure into a course page") }</a>
         </>
     }
 }
 
-/// The box that chooses between the start of a run and the cursor, if these differ.
-fn moment(run: &SharedRun, opening: &UseStateHandle<Opening>, words: &'static str) -> Html {
-    let (is_here, opening) = (**opening == Opening::Cursor, opening.setter());
-    let other = if is_here {
+/// The checkbox that chooses between the start of a run and the cursor, if these differ.
+fn cursor_checkbox(run: &SharedRun, opening: &UseStateHandle<Opening>, label: &str) -> Html {
+    let (is_at_cursor, opening) = (**opening == Opening::Cursor, opening.setter());
+    let toggled = if is_at_cursor {
         Opening::Start
     } else {
         Opening::Cursor
     };
     html! {
         if run.here.is_some() {
-            <label class="flip"><input type="checkbox" checked={is_here} onchange={move |_| opening.set(other)}/><span>{ words }</span></label>
+            <label class="flip"><input type="checkbox" checked={is_at_cursor} onchange={move |_| opening.set(toggled)}/><span>{ label }</span></label>
         }
     }
 }

@@ -1,4 +1,4 @@
-//! Terms of the field, explained where they are met: a word in a text, and the card that says what it means.
+//! Glossary terms in running text: [`Prose`] turns each term into a button, and [`TermCard`] shows its definition in a popover.
 
 use narration::glossary::{Term, is_unspaced, marked_after};
 use text::language::is_translating;
@@ -9,52 +9,54 @@ use yew::prelude::*;
 use crate::platform;
 use crate::platform::listeners::use_listener;
 
-/// Between a word and its card, and between the card and the edges of the window, in pixels.
-const GAP: f64 = 6.0;
+/// The gap between a term and its card, and between the card and the edges of the window.
+const GAP_PX: f64 = 6.0;
 
-/// A text.
 #[derive(PartialEq, Properties)]
 pub struct Props {
-    /// As it is written.
     pub text: AttrValue,
-    /// What stands before it: the terms in that are not marked once more.
+    /// The preceding text. Terms that occur in it are not marked again.
     #[prop_or_default]
     pub after: AttrValue,
 }
 
-/// A text in which each term of the field is a button that says what it means.
+/// A text in which each glossary term is a button that opens its definition.
 #[component]
 pub fn Prose(props: &Props) -> Html {
     let pieces = marked_after(&props.after, &props.text);
-    let is_term = |place: usize| pieces.get(place).is_some_and(|piece| piece.term.is_some());
-    // What stands close to a term, as a comma does, stays on its line: browsers break lines beside any button.
-    let close = |place: usize| {
-        let Some(piece) = pieces.get(place).filter(|piece| piece.term.is_none()) else {
+    let is_term = |index: usize| pieces.get(index).is_some_and(|piece| piece.term.is_some());
+    // Browsers break lines beside any button, so characters that touch a term, such as a comma, are wrapped with it. This splits
+    // a plain piece into a head that stays with the previous term, a middle, and a tail that stays with the next term.
+    let split_piece = |index: usize| {
+        let Some(piece) = pieces.get(index).filter(|piece| piece.term.is_none()) else {
             return ("", "", "");
         };
-        let after = place.checked_sub(1).is_some_and(&is_term);
-        let (head, rest) = piece
-            .text
-            .split_at(if after { close_length(piece.text) } else { 0 });
-        let before = is_term(place + 1);
-        let tail = if before { close_length_back(rest) } else { 0 };
-        let (rest, tail) = rest.split_at(rest.len() - tail);
-        (head, rest, tail)
+        let follows_term = index.checked_sub(1).is_some_and(&is_term);
+        let head_end = if follows_term {
+            head_len(piece.text)
+        } else {
+            0
+        };
+        let (head, rest) = piece.text.split_at(head_end);
+        let precedes_term = is_term(index + 1);
+        let tail_bytes = if precedes_term { tail_len(rest) } else { 0 };
+        let (middle, tail) = rest.split_at(rest.len() - tail_bytes);
+        (head, middle, tail)
     };
-    let drawn = pieces.iter().enumerate().map(|(place, piece)| match piece.term {
-        None => html! { { close(place).1 } },
+    let views = pieces.iter().enumerate().map(|(index, piece)| match piece.term {
+        None => html! { { split_piece(index).1 } },
         Some(term) => {
-            let before = place.checked_sub(1).map_or("", |before| close(before).2);
-            let (after, _, _) = close(place + 1);
-            html! { <span class="kept-whole">{ before }{ word(term, piece.text) }{ after }</span> }
+            let (_, _, before) = index.checked_sub(1).map(split_piece).unwrap_or_default();
+            let (after, _, _) = split_piece(index + 1);
+            html! { <span class="kept-whole">{ before }{ term_button(term, piece.text) }{ after }</span> }
         }
     });
-    html! { <>{ for drawn }</> }
+    html! { <>{ for views }</> }
 }
 
-fn word(term: &'static Term, written: &str) -> Html {
+fn term_button(term: &'static Term, text: &str) -> Html {
     html! {
-        <button type="button" class="term" aria-haspopup="dialog" data-term={term.id}>{ written }</button>
+        <button type="button" class="term" aria-haspopup="dialog" data-term={term.id}>{ text }</button>
     }
 }
 
@@ -63,45 +65,39 @@ fn allows_break(character: char) -> bool {
     character.is_whitespace() || is_unspaced(character)
 }
 
-/// How much of a text's beginning stays on the line of what is before it.
-fn close_length(text: &str) -> usize {
+/// The number of bytes before the first possible line break.
+fn head_len(text: &str) -> usize {
     text.find(allows_break).unwrap_or(text.len())
 }
 
-/// How much of its end stays on the line of what comes after it.
-fn close_length_back(text: &str) -> usize {
-    let last = text
-        .char_indices()
-        .rev()
-        .find(|(_, each)| allows_break(*each));
-    text.len() - last.map_or(0, |(at, each)| at + each.len_utf8())
+/// The number of bytes after the last possible line break.
+fn tail_len(text: &str) -> usize {
+    text.rsplit(allows_break).next().map_or(0, str::len)
 }
 
-/// The card beside the word that was chosen last. One for the whole page: it hears every click.
+/// The popover beside the term that was clicked last. The page has only one, which listens to all clicks.
 #[component]
 pub fn TermCard() -> Html {
     let card = use_node_ref();
-    // With the time of the click: the same word again is another choice.
+    // The click's timestamp is included, so that a second click on the same term opens the card again.
     let chosen = use_state(|| None::<(f64, &'static Term, Element)>);
-    let chooses = chosen.setter();
+    let set_chosen = chosen.setter();
     let body = || platform::document()?.body();
     use_listener(body, "click", move |event| {
-        let word = platform::around(event, "[data-term]");
-        let id = word
-            .as_ref()
-            .and_then(|word| word.get_attribute("data-term"));
-        let term = id.and_then(|id| Term::find(&id));
-        if let (Some(term), Some(word)) = (term, word) {
-            chooses.set(Some((event.time_stamp(), term, word)));
+        if let Some(word) = platform::around(event, "[data-term]")
+            && let Some(id) = word.get_attribute("data-term")
+            && let Some(term) = Term::find(&id)
+        {
+            set_chosen.set(Some((event.time_stamp(), term, word)));
         }
     });
     {
         let card = card.clone();
         use_effect_with(chosen.clone(), move |chosen| {
             if let (Some((_, _, word)), Some(card)) = (&**chosen, card.cast::<HtmlElement>()) {
-                // Where one came from has the focus again when it closes: the browser sees to that.
+                // When the popover closes, the browser returns the focus to where it was.
                 let _ = card.show_popover();
-                place(&card, word);
+                position_card(&card, word);
                 platform::focus(Some(card.into()));
             }
         });
@@ -123,21 +119,21 @@ pub fn TermCard() -> Html {
 }
 
 /// Puts a card below a word, or above it where there is no room, within the window.
-fn place(card: &HtmlElement, word: &Element) {
+fn position_card(card: &HtmlElement, word: &Element) {
     let (width, height) = platform::window_size();
-    let at = platform::place_of(word);
+    let bounds = platform::place_of(word);
     let (w, h) = platform::size_of(card);
-    let left = at.left.min(width - w - GAP).max(GAP);
-    let below = at.bottom + GAP;
-    let top = if below + h + GAP <= height {
+    let left = bounds.left.min(width - w - GAP_PX).max(GAP_PX);
+    let below = bounds.bottom + GAP_PX;
+    let top = if below + h + GAP_PX <= height {
         below
     } else {
-        (at.top - GAP - h).max(GAP)
+        (bounds.top - GAP_PX - h).max(GAP_PX)
     };
     platform::put_at(card, left, top);
 }
 
-/// The name of a term. In another language, its English names stand beside it, because books and manuals use these.
+/// The name of a term. In another language, its English names follow, because books and manuals use these.
 pub fn term_name(term: &Term) -> Html {
     let shown = term.shown_name();
     let names = [term.name].into_iter().chain(term.synonyms.iter().copied());

@@ -1,4 +1,4 @@
-//! Draws the control of a knob, which [`app_logic::knobs`] describes.
+//! Renders the control of a *knob* (one editable setting): a slider, a checkbox or a list. [`app_logic::knobs`] describes them.
 
 use std::rc::Rc;
 
@@ -8,16 +8,16 @@ use text::tr;
 use yew::prelude::*;
 
 use crate::app::context::AppContext;
-use crate::components::widgets::slider::Slider as SliderOf;
+use crate::components::widgets::slider::Slider as SliderWidget;
 use crate::platform;
 
-/// The options of a list stand side by side if their names have no more characters than this. A phone has room for so many.
-const IN_A_ROW_MAX: usize = 48;
+/// A list can be a row of radio buttons if its labels are no longer than this in total. That much fits on a phone.
+const RADIO_ROW_CHARS_MAX: usize = 48;
 
 /// The name of a setting, as the label of its control.
 pub fn label(knob: &Knob) -> Html {
     match (knob, knob.reading()) {
-        (Knob::Locked(it), _) => html! { <span class="name">{ &it.name }</span> },
+        (Knob::Locked(locked), _) => html! { <span class="name">{ &locked.name }</span> },
         (_, Some((id, name, _))) => {
             html! { <label class="name" for={id.to_owned()}>{ name }</label> }
         }
@@ -37,18 +37,18 @@ pub fn control(app: &AppContext, knob: Knob, described_by: Option<AttrValue>) ->
             html! { <input type="checkbox" {id} checked={is_on} aria-describedby={described_by} {onchange}/> }
         }
         Knob::List(list) => html! { <Select app={app.clone()} {list} {described_by}/> },
-        Knob::Locked(it) => html! {
-            <span class="locked" id={it.id}><strong>{ it.value }</strong>{ " " }<small>{ tr!(context: "a setting", "locked") }</small></span>
+        Knob::Locked(locked) => html! {
+            <span class="locked" id={locked.id}><strong>{ locked.value }</strong>{ " " }<small>{ tr!(context: "a setting", "locked") }</small></span>
         },
         _ => Html::default(),
     }
 }
 
-/// A knob that stands beside the stage, as the playground's do. With `has_room`, a short list shows all its options.
-pub fn in_sight(app: &AppContext, knob: Knob, has_room: bool) -> Html {
+/// A labelled knob for the toolbar beside the stage. With `may_expand`, a short list becomes a row of radio buttons.
+pub fn toolbar_knob(app: &AppContext, knob: Knob, may_expand: bool) -> Html {
     let key = knob.id().unwrap_or_default().to_owned();
     let class = match knob {
-        Knob::List(list) if has_room && fits_in_a_row(&list) => return side_by_side(app, &list),
+        Knob::List(list) if may_expand && fits_in_a_row(&list) => return radio_row(app, &list),
         Knob::Slider(_) => "knob dial",
         Knob::Switch(_) => "knob flip",
         _ => "knob",
@@ -57,16 +57,13 @@ pub fn in_sight(app: &AppContext, knob: Knob, has_room: bool) -> Html {
 }
 
 fn fits_in_a_row(list: &List) -> bool {
-    list.entries
-        .iter()
-        .map(|entry| entry.words.len())
-        .sum::<usize>()
-        <= IN_A_ROW_MAX
+    let lengths = list.entries.iter().map(|entry| entry.words.len());
+    lengths.sum::<usize>() <= RADIO_ROW_CHARS_MAX
 }
 
-fn side_by_side(app: &AppContext, list: &List) -> Html {
+fn radio_row(app: &AppContext, list: &List) -> Html {
     let onchange = |change: Option<KnobChange>| {
-        app.callback(move |app| change.iter().for_each(|it| app.change_setting(it, None)))
+        app.callback(move |app| change.iter().for_each(|to| app.change_setting(to, None)))
     };
     html! {
         <div key={list.id.clone()} class="knob">
@@ -92,19 +89,19 @@ fn side_by_side(app: &AppContext, list: &List) -> Html {
 fn draw_slider(app: &AppContext, slider: Slider, described_by: Option<AttrValue>) -> Html {
     let (first, last) = (slider.first, slider.last());
     let id = AttrValue::from(slider.id);
-    let places = Rc::new(slider.places);
-    let at = move |number: u32| (number.clamp(first, last) - first) as usize;
-    let written = {
-        let places = places.clone();
-        Callback::from(move |number| places[at(number)].words.clone())
+    let steps = Rc::new(slider.places);
+    let index_of = move |position: u32| (position.clamp(first, last) - first) as usize;
+    let value_text = {
+        let steps = steps.clone();
+        Callback::from(move |position| steps[index_of(position)].words.clone())
     };
-    let on_turn = {
+    let on_change = {
         let (app, drag) = (app.clone(), SliderId::Knob(id.as_str().into()));
-        Callback::from(move |number| {
-            app.change_setting(&places[at(number)].change, Some(drag.clone()))
+        Callback::from(move |position| {
+            app.change_setting(&steps[index_of(position)].change, Some(drag.clone()))
         })
     };
-    html! { <SliderOf {id} value={slider.value} {first} {last} {written} {on_turn} is_continuous={app.scope().allows_live_preview(&app.store())} {described_by}/> }
+    html! { <SliderWidget {id} value={slider.value} {first} {last} {value_text} {on_change} is_continuous={app.scope().allows_live_preview(&app.store())} {described_by}/> }
 }
 
 #[derive(PartialEq, Properties)]
@@ -118,7 +115,7 @@ struct SelectProps {
 fn Select(props: &SelectProps) -> Html {
     let (list, field) = (&props.list, use_node_ref());
     {
-        // Once the visitor has chosen, the browser no longer follows the options' attributes, as after Undo or a refusal.
+        // Once the user has chosen, the browser no longer follows the options' attributes, as after Undo or a refusal.
         let field = field.clone();
         let chosen = (list.chosen.clone(), props.app.store().error.is_some());
         use_effect_with(chosen, move |(chosen, _)| {
@@ -128,7 +125,9 @@ fn Select(props: &SelectProps) -> Html {
     let (app, entries) = (props.app.clone(), list.entries.clone());
     let onchange = Callback::from(move |event: Event| {
         let value = platform::changed::<String>(&event);
-        let chosen = entries.iter().find(|it| value.as_ref() == Some(&it.value));
+        let chosen = entries
+            .iter()
+            .find(|entry| value.as_ref() == Some(&entry.value));
         if let Some(change) = chosen.and_then(|entry| entry.change.as_ref()) {
             app.change_setting(change, None);
         }

@@ -1,4 +1,6 @@
-//! The tab “Settings”, and the knobs of a story that stand beside the stage.
+//! The Settings tab of the side panel, and the toolbar with the few settings that a story is about.
+//!
+//! A *knob* is the control of one setting. A [`Board`] is their source: a scenario, and its settings at the cursor.
 
 mod branches;
 mod draw;
@@ -25,50 +27,52 @@ use yew::prelude::*;
 
 use crate::app::context::AppContext;
 use crate::app::routing;
-use crate::components::dialogs::actions::verbs;
+use crate::components::dialogs::actions::command_list;
 use crate::platform;
 use app_logic::store::PanelTab;
-use branches::Branches;
-use draw::in_sight;
-use line::{Group, group_name, line};
+use branches::BranchList;
+use draw::toolbar_knob;
+use line::{Group, group_name, knob_line};
 use presets::Presets;
 use seed::Seed;
 
-/// So many groups are open at first, unless the story is about a setting in the tab.
+/// How many groups are open initially, unless the story is about a setting in the tab.
 const OPEN_GROUPS: usize = 2;
 
-const CHANCE: &str = msg!(context: "group of settings", "Chance");
-const BREAK: &str = msg!(context: "group of settings", "Break something");
+const SEED_GROUP: &str = msg!(context: "group of settings", "Chance");
+const COMMANDS_GROUP: &str = msg!(context: "group of settings", "Break something");
 
-/// All that the tab depends on, so that time that passes does not draw it again.
+/// Everything that the tab depends on, so that playback alone does not render it again.
 #[derive(Clone, Copy, PartialEq, Eq)]
-struct Standing {
-    /// What the visitor did.
+struct RenderKey {
+    /// Counts the user's actions.
     revision: u32,
-    /// What has been done to the run up to the cursor: settings, faults, backups.
-    turns: usize,
-    /// Whether a change applies from the start: there, at a broken promise, and in the playground.
+    /// Counts the changes to the run up to the cursor: settings, faults, backups.
+    state_changes: usize,
+    /// Whether a change applies from the start of the run: at time 0, at a violation, and in the playground.
     from_start: bool,
     is_over: bool,
 }
 
-/// The tab.
-pub fn knobs(app: &AppContext) -> Html {
+/// The Settings tab.
+pub fn settings_tab(app: &AppContext) -> Html {
     let from_start = app.run().now() == SimTime::ZERO || app.scope() == Scope::WholeRun;
-    let standing = Standing {
+    let render_key = RenderKey {
         revision: app.store().revision,
-        turns: app.with(scene::turns_so_far),
+        state_changes: app.with(scene::turns_so_far),
         from_start,
         is_over: app.store().is_past_time_limit(),
     };
-    html! { <SettingsTab app={app.clone()} {standing}/> }
+    html! { <SettingsTab app={app.clone()} {render_key}/> }
 }
 
-/// The knobs that the story is about. A figure has no panel, so if they are many, it folds the others away.
-pub fn told_knobs(app: &AppContext) -> Html {
-    // The tab “Settings” says from when on a change holds. Without it, a visitor expects the whole run to change.
-    let renewing = (app.store().panel != Some(PanelTab::Settings)).then(|| app.always_restarting());
-    let (app, is_small) = (renewing.as_ref().unwrap_or(app), routing::is_embedded());
+/// The knobs that the story is about. An embedded figure has no panel, so it collapses those that don't fit the toolbar.
+pub fn toolbar_knobs(app: &AppContext) -> Html {
+    // The Settings tab says from when a change applies. While it is closed, users expect the whole run to change.
+    let restarting_app =
+        (app.store().panel != Some(PanelTab::Settings)).then(|| app.always_restarting());
+    let app = restarting_app.as_ref().unwrap_or(app);
+    let is_embedded = routing::is_embedded();
     let mut knobs = app.with(|run, _| {
         let store = app.store();
         let mut scenario = Cow::Borrowed(&*store.scenario);
@@ -76,7 +80,7 @@ pub fn told_knobs(app: &AppContext) -> Html {
             scenario.to_mut().knobs = store.selection.settings();
         }
         let board = Board::of(&scenario, run);
-        if is_small {
+        if is_embedded {
             with_locks(&board, story_knobs(&board))
         } else {
             in_toolbar(&board)
@@ -88,34 +92,32 @@ pub fn told_knobs(app: &AppContext) -> Html {
     } else {
         routing::choices_parameter()
     };
-    let refusal = match choices.filter(|_| is_small) {
-        Some(choices) => narrow(&mut knobs, &choices).err(),
-        // The tab “Settings” leaves the knobs of this bar out, so while it is open, they have all their choices.
-        None if renewing.is_none() => None,
-        None => {
-            // A story need not have the menu of modes.
-            _ = narrow(
-                &mut knobs,
-                &app_logic::knobs::usual_choices(&app.store().branches.first().scenario),
-            );
+    let error = match choices {
+        Some(choices) if is_embedded => narrow(&mut knobs, &choices).err(),
+        // The Settings tab omits the toolbar's knobs, so while it is open, they keep all their choices.
+        _ if restarting_app.is_none() => None,
+        _ => {
+            let choices = app_logic::knobs::usual_choices(&store.branches.first().scenario);
+            // The error is ignored, because a story need not have the menu of modes.
+            _ = narrow(&mut knobs, &choices);
             None
         }
     };
-    let more = knobs.split_off(knobs.len().min(TOLD_IN_SIGHT));
-    // So many may show all their options. With more, the toolbar would need a second row.
-    let spread = match knobs.len() {
-        _ if is_small => 0,
+    let collapsed = knobs.split_off(knobs.len().min(TOLD_IN_SIGHT));
+    // How many lists may expand into radio buttons. With more, the toolbar would need a second row.
+    let expandable_count = match knobs.len() {
+        _ if is_embedded => 0,
         TOLD_IN_SIGHT => 1,
-        all => all,
+        count => count,
     };
     html! {
         <>
-            for (place, knob) in knobs.into_iter().enumerate() { { in_sight(app, knob, place < spread) } }
-            if let Some(why) = refusal { <p class="refused" role="alert" lang="en">{ why }</p> }
-            if !more.is_empty() {
+            for (index, knob) in knobs.into_iter().enumerate() { { toolbar_knob(app, knob, index < expandable_count) } }
+            if let Some(why) = error { <p class="refused" role="alert" lang="en">{ why }</p> }
+            if !collapsed.is_empty() {
                 <details>
                     <summary>{ tr!("More settings") }</summary>
-                    <div class="story-knobs">for knob in more { { in_sight(app, knob, false) } }</div>
+                    <div class="story-knobs">for knob in collapsed { { toolbar_knob(app, knob, false) } }</div>
                 </details>
             }
         </>
@@ -125,23 +127,23 @@ pub fn told_knobs(app: &AppContext) -> Html {
 #[derive(Properties)]
 struct Props {
     app: AppContext,
-    standing: Standing,
+    render_key: RenderKey,
 }
 
 impl PartialEq for Props {
     fn eq(&self, other: &Self) -> bool {
-        self.standing == other.standing && self.app.player() == other.app.player()
+        self.render_key == other.render_key && self.app.player() == other.app.player()
     }
 }
 
-/// From when on a change holds.
-fn lead(standing: Standing) -> &'static str {
-    match standing {
-        Standing {
-            from_start: true, ..
-        } => tr!("Changes apply from the start."),
-        Standing { is_over: true, .. } => tr!("A change starts a new run."),
-        _ => tr!("Changes apply from this moment on."),
+/// Says from when a change applies.
+fn scope_hint(render_key: RenderKey) -> &'static str {
+    if render_key.from_start {
+        tr!("Changes apply from the start.")
+    } else if render_key.is_over {
+        tr!("A change starts a new run.")
+    } else {
+        tr!("Changes apply from this moment on.")
     }
 }
 
@@ -157,87 +159,77 @@ fn SettingsTab(props: &Props) -> Html {
     };
     let presets = use_memo((), |()| presets());
     let story = use_memo(Rc::clone(&store.story_text), |_| story_of(&store));
-    // In the playground, the mode and the sliders are no changes.
-    let plain = store.playground().map(|own| {
+    // The baseline for marking settings as changed. In the playground, the mode and the sliders don't count as changes.
+    let plain_playground = store.playground().map(|playground| {
         Playground::default()
-            .in_scene(own.scene())
-            .with_setup(own.setup)
+            .in_scene(playground.scene())
+            .with_setup(playground.setup)
             .scenario()
     });
-    let first = plain.as_ref().unwrap_or(&story);
+    let baseline = plain_playground.as_ref().unwrap_or(&story);
     let board = app.with(|run, _| Board::of(&store.scenario, run));
     let preset = Preset::of(&board.document);
     let system = preset.as_ref().map(|preset| &*preset.name);
 
     let is_searching = !query.trim().is_empty();
-    let english = is_searching.then(|| in_english(|| groups(&store, &board, first)));
-    let mut groups = groups(&store, &board, first);
+    let english = is_searching.then(|| in_english(|| groups(&store, &board, baseline)));
+    let mut groups = groups(&store, &board, baseline);
     if let Some(english) = english {
         for (KnobGroup { name, lines }, english) in groups.iter_mut().zip(&english) {
             let mut english = english.lines.iter().map(KnobLine::texts);
             lines.retain(|line| {
                 let english = english.next().unwrap_or_default();
-                is_found(
-                    &query,
-                    &[line.texts(), english, vec![name, group_name(name)]].concat(),
-                )
+                let texts = [line.texts(), english, vec![name, group_name(name)]].concat();
+                is_found(&query, &texts)
             });
         }
         groups.retain(|group| !group.lines.is_empty());
     }
-    let is_preset = || {
-        finds(&query, &[presets::NAME, msg!("preset")])
-            || presets.iter().any(|it| finds(&query, &[&it.name]))
+    let matches_preset = || {
+        is_match(&query, &[presets::NAME, msg!("preset")])
+            || presets
+                .iter()
+                .any(|preset| is_match(&query, &[&preset.name]))
     };
     // In “Compare”, each row has the list of presets, and the runs have all seeds.
-    let has_presets = !store.shows_survey && is_preset();
-    let has_seed = !store.shows_survey && finds(&query, &[CHANCE, group_name(CHANCE), seed::NAME]);
-    let has_verbs = !store.shows_survey
-        && finds(
-            &query,
-            &[
-                BREAK,
-                group_name(BREAK),
-                "Crash",
-                tr!(context: "button", "Crash"),
-            ],
-        );
-    let mut all = groups.iter().flat_map(|group| &group.lines);
-    let usual = if all.any(|line| line.knob.is_told()) {
-        0
-    } else {
-        OPEN_GROUPS
-    };
-    let group = |(place, KnobGroup { name, lines }): (usize, KnobGroup)| {
-        let has = |is: fn(&KnobLine) -> bool| lines.iter().any(is);
-        let is_changed = has(|line| line.is_changed);
-        let is_open =
-            is_searching || place < usual || is_changed || has(|line| line.knob.is_told());
+    let has_presets = !store.shows_survey && matches_preset();
+    let has_seed =
+        !store.shows_survey && is_match(&query, &[SEED_GROUP, group_name(SEED_GROUP), seed::NAME]);
+    let crash = tr!(context: "button", "Crash");
+    let command_texts = [COMMANDS_GROUP, group_name(COMMANDS_GROUP), "Crash", crash];
+    let has_commands = !store.shows_survey && is_match(&query, &command_texts);
+    let mut all_lines = groups.iter().flat_map(|group| &group.lines);
+    let has_story_knob = all_lines.any(|line| line.knob.is_told());
+    let open_count = if has_story_knob { 0 } else { OPEN_GROUPS };
+    let group = |(index, KnobGroup { name, lines }): (usize, KnobGroup)| {
+        let is_changed = lines.iter().any(|line| line.is_changed);
+        let is_in_story = lines.iter().any(|line| line.knob.is_told());
+        let is_open = is_searching || index < open_count || is_changed || is_in_story;
         // Each line has a key. So one that comes or goes does not take the focus from another.
-        html! { <Group key={name} {name} {is_open} {is_changed}>{ for lines.into_iter().map(|it| line(app, it, system)) }</Group> }
+        html! { <Group key={name} {name} {is_open} {is_changed}>{ for lines.into_iter().map(|line| knob_line(app, line, system)) }</Group> }
     };
     html! {
         <div class="settings">
             <input type="search" aria-label={tr!("Find a setting")} placeholder={tr!("Find a setting: timeout, acks…")} autocomplete="off" {oninput}/>
             <p class="lead" role="status">
-                { if groups.is_empty() && !(has_presets || has_seed || has_verbs) { tr!("Not found here. Is it in the toolbar?") } else { lead(props.standing) } }
+                { if groups.is_empty() && !(has_presets || has_seed || has_commands) { tr!("Not found here. Is it in the toolbar?") } else { scope_hint(props.render_key) } }
             </p>
             if has_presets { <Presets app={app.clone()} presets={presets.clone()}/> }
-            // With another key, the groups begin anew: all are open during a search.
+            // A new key remounts the groups, so that all are open during a search.
             for key in [u8::from(is_searching)] {
                 <div {key}>
                     <>{ for groups.clone().into_iter().enumerate().map(group) }</>
-                    if has_seed { <Group name={CHANCE} is_open={is_searching}><Seed app={app.clone()}/></Group> }
-                    if has_verbs { <Group name={BREAK} is_open={is_searching}>{ verbs(app) }</Group> }
+                    if has_seed { <Group name={SEED_GROUP} is_open={is_searching}><Seed app={app.clone()}/></Group> }
+                    if has_commands { <Group name={COMMANDS_GROUP} is_open={is_searching}>{ command_list(app) }</Group> }
                 </div>
             }
-            if !store.shows_survey { <Branches app={app.clone()}/> }
+            if !store.shows_survey { <BranchList app={app.clone()}/> }
         </div>
     }
 }
 
-/// Whether a search finds these texts, in English or in the page's language.
-fn finds(query: &str, texts: &[&str]) -> bool {
+/// Whether the query matches these texts, in English or in the page's language.
+fn is_match(query: &str, texts: &[&str]) -> bool {
     let both = texts.iter().flat_map(|text| [text, tr(text)]);
     is_found(query, &Vec::from_iter(both))
 }

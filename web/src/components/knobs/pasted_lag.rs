@@ -1,4 +1,4 @@
-//! The lag of a real cluster, from pasted rows of `pg_stat_replication`.
+//! A form that takes the replication lag of a real PostgreSQL cluster from pasted rows of `pg_stat_replication`.
 
 use app_logic::knobs::KnobChange;
 use narration::quantity::duration;
@@ -7,11 +7,11 @@ use text::language::sentences;
 use text::tr;
 use yew::prelude::*;
 
-use super::line::{GAP, around};
+use super::line::{PLACEHOLDER, fill_placeholder};
 use crate::app::context::{AppContext, AppProps};
 use crate::platform;
 
-/// Two fields, and what follows from them for each standby.
+/// Fields for the rows and the ping, and the resulting lag of each standby.
 #[component]
 pub fn PastedLag(props: &AppProps) -> Html {
     let (rows, round_trip) = (use_node_ref(), use_node_ref());
@@ -19,7 +19,8 @@ pub fn PastedLag(props: &AppProps) -> Html {
     let (fields, setter) = ([rows.clone(), round_trip.clone()], typed.setter());
     let oninput =
         Callback::from(move |_: InputEvent| setter.set(fields.each_ref().map(platform::value_of)));
-    let answer = answer(&props.app, &typed[0], &typed[1]);
+    let [rows_text, round_trip_text] = &*typed;
+    let report = lag_report(&props.app, rows_text, round_trip_text);
     html! {
         <details class="pasted-lag">
             <summary>{ tr!("Take it from PostgreSQL") }</summary>
@@ -38,13 +39,13 @@ pub fn PastedLag(props: &AppProps) -> Html {
                 <input id="pasted-ping" ref={round_trip} type="text" inputmode="decimal" size="6" autocomplete="off" {oninput}/>
             </div>
             <div aria-live="polite">
-                { answer.unwrap_or_else(|why| html! { <p class="refused">{ why }</p> }) }
+                { report.unwrap_or_else(|why| html! { <p class="refused">{ why }</p> }) }
             </div>
         </details>
     }
 }
 
-fn answer(app: &AppContext, rows: &str, round_trip: &str) -> Result<Html, String> {
+fn lag_report(app: &AppContext, rows: &str, round_trip: &str) -> Result<Html, String> {
     if rows.trim().is_empty() {
         return Ok(Html::default());
     }
@@ -55,34 +56,31 @@ fn answer(app: &AppContext, rows: &str, round_trip: &str) -> Result<Html, String
     let round_trip_us = round_trip_us.transpose();
     let round_trip_us =
         round_trip_us.map_err(|allowed| format!("This ping is not allowed: {allowed}."))?;
-    let one = |standby: &Standby| match standby.lag(round_trip_us) {
-        Some(lag) => places(app, standby.name(), lag),
+    let standby_view = |standby: &Standby| match standby.lag(round_trip_us) {
+        Some(lag) => lag_breakdown(app, standby.name(), lag),
         None => {
-            let said = [
-                tr!("{standby} has an empty lag.", standby = GAP),
+            let parts = [
+                tr!("{standby} has an empty lag.", standby = PLACEHOLDER),
                 tr!("{why}.", why = tr(EMPTY)),
             ];
-            html! { <p class="why">{ around(&sentences(&said), html! { <bdi>{ standby.name() }</bdi> }) }</p> }
+            html! { <p class="why">{ fill_placeholder(&sentences(&parts), html! { <bdi>{ standby.name() }</bdi> }) }</p> }
         }
     };
     let warning =
         |said: &String| html! { <p class="doubted" lang="en">{ format!("Warning: {said}.") }</p> };
-    Ok(warnings
-        .iter()
-        .map(warning)
-        .chain(standbys.iter().map(one))
-        .collect())
+    let warnings = warnings.iter().map(warning);
+    Ok(warnings.chain(standbys.iter().map(standby_view)).collect())
 }
 
-/// A bar for each place of the lag, and a button that gives it to the scenario.
-fn places(app: &AppContext, name: &str, lag: StandbyLag) -> Html {
-    let take = match lag.changes() {
+/// A bar for each phase of a standby's lag, and a button that applies the lag to the scenario.
+fn lag_breakdown(app: &AppContext, name: &str, lag: StandbyLag) -> Html {
+    let apply_button = match lag.changes() {
         Ok(changes) => {
             let change = KnobChange::Set(changes);
             let onclick: Callback<MouseEvent> =
                 app.callback(move |app| app.change_setting(&change, None));
-            let words = tr!("Use the lag of {standby}", standby = GAP);
-            html! { <button type="button" {onclick}>{ around(&words, html! { <bdi>{ name }</bdi> }) }</button> }
+            let label = tr!("Use the lag of {standby}", standby = PLACEHOLDER);
+            html! { <button type="button" {onclick}>{ fill_placeholder(&label, html! { <bdi>{ name }</bdi> }) }</button> }
         }
         Err(why) => html! { <p class="why">{ why }</p> },
     };
@@ -90,16 +88,16 @@ fn places(app: &AppContext, name: &str, lag: StandbyLag) -> Html {
         <div class="standby">
             <table>
                 <caption><bdi>{ name }</bdi>{ format!(": {}", duration(lag.whole_us)) }</caption>
-                for (place, us) in lag.places() {
+                for (phase, us) in lag.places() {
                     <tr>
-                        <th scope="row">{ place }</th>
+                        <th scope="row">{ phase }</th>
                         <td><meter aria-hidden="true" max={lag.whole_us.to_string()} value={us.to_string()}></meter></td>
                         <td>{ duration(us) }</td>
                     </tr>
                 }
             </table>
             if let Some(assumption) = lag.assumption() { <p class="why">{ assumption }</p> }
-            { take }
+            { apply_button }
         </div>
     }
 }

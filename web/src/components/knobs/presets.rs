@@ -1,4 +1,4 @@
-//! The settings of real systems, by name.
+//! The list of presets in the Settings tab. A preset is a set of settings that models a real system.
 
 use std::rc::Rc;
 
@@ -17,12 +17,9 @@ use crate::platform;
 
 pub const NAME: &str = msg!("Like a real system");
 
-/// The properties of the list.
 #[derive(PartialEq, Properties)]
 pub struct PresetsProps {
-    /// The context.
     pub app: AppContext,
-    /// All presets.
     pub presets: Rc<Vec<Preset>>,
 }
 
@@ -32,19 +29,17 @@ pub fn Presets(props: &PresetsProps) -> Html {
     let (app, presets) = (&props.app, &props.presets);
     let scenario = &app.store().scenario;
     let board = app.with(|run, _| Board::of(scenario, run));
-    let open = open_presets(&board, presets);
+    let allowed = open_presets(&board, presets);
     let chosen = unchanged_preset(&board.document);
-    let chosen = open
-        .iter()
-        .copied()
-        .find(|preset| chosen.as_ref() == Some(preset));
-    let field = use_node_ref();
+    let mut candidates = allowed.iter().copied();
+    let chosen = candidates.find(|preset| chosen.as_ref() == Some(preset));
+    let select = use_node_ref();
     {
-        // The browser would go on showing the visitor's last choice.
-        let (field, id) = (field.clone(), chosen.map(|preset| preset.id.clone()));
-        use_effect(move || platform::set_value(&field, &id.unwrap_or_default()));
+        // The browser would go on showing the user's last choice.
+        let (select, id) = (select.clone(), chosen.map(|preset| preset.id.clone()));
+        use_effect(move || platform::set_value(&select, &id.unwrap_or_default()));
     }
-    if open.is_empty() {
+    if allowed.is_empty() {
         return Html::default();
     }
     let kind = scenario.structure.kind;
@@ -78,23 +73,23 @@ pub fn Presets(props: &PresetsProps) -> Html {
     };
     let label = html! { <label class="name" for="preset">{ tr(NAME) }</label> };
     let about = match chosen {
-        Some(preset) => claims(preset),
+        Some(preset) => description(preset),
         None => {
             html! { <p>{ tr!("A preset takes a real system’s rules and timeouts. The delays and the people stay.") }</p> }
         }
     };
     html! {
-        <SettingLine id="preset" name={tr(NAME)} real_name={chosen.map(|it| AttrValue::from(tr(&it.name).to_owned()))} {label} {about}>
-            <select ref={field} id="preset" aria-describedby={about_id("preset")} {onchange}>
+        <SettingLine id="preset" name={tr(NAME)} real_name={chosen.map(|preset| AttrValue::from(tr(&preset.name).to_owned()))} {label} {about}>
+            <select ref={select} id="preset" aria-describedby={about_id("preset")} {onchange}>
                 <option value="" selected={chosen.is_none()} disabled={chosen.is_some()}>{ tr!(context: "no preset", "None") }</option>
-                { for open.chunk_by(|one, next| one.system == next.system).map(group) }
+                { for allowed.chunk_by(|a, b| a.system == b.system).map(group) }
             </select>
         </SettingLine>
     }
 }
 
 /// What a preset claims, and where that comes from.
-fn claims(preset: &Preset) -> Html {
+fn description(preset: &Preset) -> Html {
     html! {
         <>
             <p>

@@ -1,4 +1,4 @@
-//! The seed. The same seed gives the same run again.
+//! The Settings tab's field for the random seed. The same seed gives the same run again.
 
 use replication::scenario::limits;
 use text::{msg, tr};
@@ -11,7 +11,7 @@ use crate::platform;
 pub const NAME: &str = msg!("Seed");
 
 /// Seeds that the button draws are small enough to remember.
-const DRAWN_BELOW: f64 = 10_000.0;
+const RANDOM_SEED_LIMIT: f64 = 10_000.0;
 
 /// A number field, and a button that draws another seed.
 #[component]
@@ -27,9 +27,9 @@ pub fn Seed(props: &AppProps) -> Html {
             platform::set_value(&field, &app.store().seed.to_string());
         })
     };
-    let another = app.callback(|app| {
-        let drawn = (js_sys::Math::random() * DRAWN_BELOW) as u64;
-        app.reseed(&drawn.to_string());
+    let on_random_seed = app.callback(|app| {
+        let random_seed = (js_sys::Math::random() * RANDOM_SEED_LIMIT) as u64;
+        app.reseed(&random_seed.to_string());
     });
     let label = html! { <label class="name" for="seed">{ tr(NAME) }</label> };
     let about = html! {
@@ -43,7 +43,7 @@ pub fn Seed(props: &AppProps) -> Html {
             <SettingLine id="seed" name={tr(NAME)} {label} {about}>
                 <input ref={field} type="text" inputmode="numeric" id="seed" value={seed.to_string()} aria-describedby={about_id("seed")} autocomplete="off" {onchange}/>
             </SettingLine>
-            <div class="all"><button type="button" onclick={another}>{ tr!("Another seed") }</button></div>
+            <div class="all"><button type="button" onclick={on_random_seed}>{ tr!("Another seed") }</button></div>
         </>
     }
 }

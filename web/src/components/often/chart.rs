@@ -1,4 +1,6 @@
-//! “How often” in live traffic: the chart of the cards' rates. Its points are radio buttons that move the sliders.
+//! The tab “How often” for live traffic (the playground's continuous workload): a chart of violation rates over slider settings.
+//!
+//! Each point is a radio button, which moves the sliders to its settings.
 
 use app_logic::edit::playground::Click;
 use playground::live::{Measure, RateChart, lane_of};
@@ -6,7 +8,7 @@ use scene::shapes::geometry::Rect;
 use text::tr;
 use yew::prelude::*;
 
-use super::grid::field_for;
+use super::grid::cell_for_key;
 use crate::app::context::{AppContext, AppProps, use_status};
 use crate::components::results::caveat::use_caveat;
 use crate::paint::{render_shapes, svg_number};
@@ -18,16 +20,16 @@ pub fn TrafficChart(props: &AppProps) -> Html {
     let app = &use_status(&props.app);
     let store = app.store();
     let measure = use_state_eq(|| Measure::Lane(lane_of(store.selection.chosen())));
-    let saved = use_state(String::new);
+    let status_text = use_state(String::new);
     let caveat = use_caveat(store.scenario.clone());
-    let in_force = store
+    let settings = store
         .live_traffic()
         .and(store.status())
         .map(|status| status.settings);
-    let drawn = use_memo(
-        (in_force, store.rates.batches, *measure),
-        |(in_force, ..)| {
-            let chart = RateChart::of(in_force.as_ref()?);
+    let rendered = use_memo(
+        (settings, store.rates.batches, *measure),
+        |(settings, ..)| {
+            let chart = RateChart::of(settings.as_ref()?);
             Some((
                 chart.draw(&store.rates, *measure),
                 chart.progress(&store.rates),
@@ -35,7 +37,7 @@ pub fn TrafficChart(props: &AppProps) -> Html {
             ))
         },
     );
-    let Some((drawing, (made, of), chart)) = &*drawn else {
+    let Some((drawing, (done, total), chart)) = &*rendered else {
         return Html::default();
     };
     let onchange = {
@@ -46,34 +48,35 @@ pub fn TrafficChart(props: &AppProps) -> Html {
             }
         })
     };
-    let (here, columns, count) = (chart.here, chart.columns, chart.points.len());
+    let (current, columns, count) = (chart.here, chart.columns, chart.points.len());
     let onkeydown = app.run_callback(move |app, event: KeyboardEvent| {
-        if let Some(point) = field_for(&event.key(), here, columns, count) {
+        if let Some(point) = cell_for_key(&event.key(), current, columns, count) {
             event.prevent_default();
-            go_to(app, point);
+            select_point(app, point);
             platform::focus_on(&format!(".rate-chart [data-point='{point}']"));
         }
     });
-    let point = |(index, (Rect { x, y, w, h }, words)): (usize, &(Rect, String))| {
+    let point = |(index, (Rect { x, y, w, h }, text)): (usize, &(Rect, String))| {
         html! {
             <rect
-                class="hit" role="radio" data-point={index.to_string()} aria-label={words.clone()}
+                class="hit" role="radio" data-point={index.to_string()} aria-label={text.clone()}
                 x={svg_number(*x)} y={svg_number(*y)} width={svg_number(*w)} height={svg_number(*h)}
-                aria-checked={(index == here).to_string()} tabindex={if index == here { "0" } else { "-1" }}
-                onclick={app.callback(move |app| go_to(app, index))}
+                aria-checked={(index == current).to_string()} tabindex={if index == current { "0" } else { "-1" }}
+                onclick={app.callback(move |app| select_point(app, index))}
             />
         }
     };
-    let save = |words: &'static str, is_png: bool| {
-        let (drawn, saved, name) = (drawn.clone(), saved.setter(), measure.name());
+    let save_button = |text: &'static str, is_png: bool| {
+        let (rendered, status_text, name) =
+            (rendered.clone(), status_text.setter(), measure.name());
         let onclick = Callback::from(move |_: MouseEvent| {
-            if let Some((drawing, ..)) = &*drawn {
-                let saved = saved.clone();
-                let told = Callback::from(move |words| saved.set(words));
-                files::save_chart(drawing, name, is_png, &told);
+            if let Some((drawing, ..)) = &*rendered {
+                let status_text = status_text.clone();
+                let on_status = Callback::from(move |text| status_text.set(text));
+                files::save_chart(drawing, name, is_png, &on_status);
             }
         });
-        html! { <button type="button" {onclick}>{ words }</button> }
+        html! { <button type="button" {onclick}>{ text }</button> }
     };
     let [width, height] = [drawing.width, drawing.height].map(svg_number);
     html! {
@@ -81,33 +84,33 @@ pub fn TrafficChart(props: &AppProps) -> Html {
             <h2>{ tr!("How many reads go wrong?") }</h2>
             { caveat }
             <select aria-label={tr!("Which reads")} {onchange}>
-                for (index, each) in Measure::ALL.into_iter().enumerate() {
-                    <option value={index.to_string()} selected={each == *measure}>{ each.name() }</option>
+                for (index, option) in Measure::ALL.into_iter().enumerate() {
+                    <option value={index.to_string()} selected={option == *measure}>{ option.name() }</option>
                 }
             </select>
-            <div class="rate-chart" aria-busy={(made < of).to_string()}>
+            <div class="rate-chart" aria-busy={(done < total).to_string()}>
                 <svg class="scene" viewBox={format!("0 0 {width} {height}")} {width} {height} role="radiogroup" aria-label={measure.name()} {onkeydown}>
                     <g aria-hidden="true">{ render_shapes(&drawing.shapes) }</g>
                     { for drawing.points.iter().enumerate().map(point) }
                 </svg>
             </div>
-            <progress class={(made == of).then_some("done")} max={of.to_string()} value={made.to_string()} aria-label={tr!("Runs made")}></progress>
+            <progress class={(done == total).then_some("done")} max={total.to_string()} value={done.to_string()} aria-label={tr!("Runs made")}></progress>
             <div class="row">
-                { save(tr!("Save as PNG"), true) }{ save(tr!("Save as SVG"), false) }
-                <span role="status">{ &*saved }</span>
+                { save_button(tr!("Save as PNG"), true) }{ save_button(tr!("Save as SVG"), false) }
+                <span role="status">{ &*status_text }</span>
             </div>
             <button type="button" class="all-figures" onclick={app.callback(AppContext::toggle_survey)}>{ tr!("All figures, in Compare") }</button>
         </div>
     }
 }
 
-/// Moves the sliders to a point. The traffic flows on.
-fn go_to(app: &AppContext, point: usize) {
+/// Moves the sliders to the settings of a point, without stopping the traffic.
+fn select_point(app: &AppContext, point: usize) {
     let chart = app.store().live_traffic().map(RateChart::of);
-    if let Some(there) = chart
-        .filter(|it| it.here != point)
-        .and_then(|it| it.points.into_iter().nth(point))
+    if let Some(target) = chart
+        .filter(|chart| chart.here != point)
+        .and_then(|chart| chart.points.into_iter().nth(point))
     {
-        app.click(Click::Adjust(there, None));
+        app.click(Click::Adjust(target, None));
     }
 }

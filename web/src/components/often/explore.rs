@@ -1,4 +1,6 @@
-//! “Can it ever break?”: a tick or a cross for each promise, from a search through every order of events.
+//! “Can it ever break?”: the model checker's verdict on each promise (consistency guarantee), as a row of buttons.
+//!
+//! A worker searches every order of events of a small workload, one step for each request. The *map* is the grid of rates above.
 
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -14,32 +16,30 @@ use super::Subject;
 use crate::workers::requests::SearchOrders;
 use crate::workers::worker::Worker;
 
-/// The properties of the row.
 #[derive(PartialEq, Properties)]
 pub(super) struct Props {
     pub subject: Subject,
-    /// The promises that runs of the map have broken under these settings. A search has few requests, and may miss that.
-    pub seen: Vec<(Promise, FieldFinding)>,
+    /// The promises that runs of the map have broken under these settings. The search's small workload may miss those.
+    pub broken_in_map: Vec<(Promise, FieldFinding)>,
     /// Changes when a slider comes to rest. The search waits for that.
     pub version: u32,
 }
 
-/// The searches, and the worker that makes them.
+/// The searches, and the worker that runs them.
 #[derive(Default)]
-struct Work {
+struct Checker {
     searches: Searches,
     /// If this is dropped, the worker stops at once.
     worker: Option<Worker>,
-    /// Whether an answer is due.
-    has_asked: bool,
+    is_awaiting_reply: bool,
     /// Whether the worker did not answer.
     has_failed: bool,
 }
 
-impl Work {
-    /// Asks for the next piece, if there is any. `heard` gets the answers of a new worker.
-    fn go_on(&mut self, heard: Callback<Option<SearchReport>>) {
-        if self.has_asked {
+impl Checker {
+    /// Sends the next request, if there is one. `on_report` gets the replies if a worker has to be spawned, and `None` on failure.
+    fn request_next(&mut self, on_report: Callback<Option<SearchReport>>) {
+        if self.is_awaiting_reply {
             return;
         }
         let Some((document, promise)) = self.searches.next_ask() else {
@@ -50,21 +50,22 @@ impl Work {
             document,
             promise: promise.to_owned(),
         };
-        self.worker = (self.worker.take()).or_else(|| Worker::spawn::<SearchOrders>(heard.clone()));
-        self.has_asked = true;
+        self.worker =
+            (self.worker.take()).or_else(|| Worker::spawn::<SearchOrders>(on_report.clone()));
+        self.is_awaiting_reply = true;
         if self
             .worker
             .as_ref()
             .is_none_or(|worker| worker.send(&request).is_err())
         {
-            yew::platform::spawn_local(async move { heard.emit(None) });
+            yew::platform::spawn_local(async move { on_report.emit(None) });
         }
     }
 
-    fn hear(&mut self, given: Option<SearchReport>) {
-        (self.has_asked, self.has_failed) = (false, given.is_none());
-        match given {
-            Some(given) => self.searches.take(given),
+    fn receive(&mut self, report: Option<SearchReport>) {
+        (self.is_awaiting_reply, self.has_failed) = (false, report.is_none());
+        match report {
+            Some(report) => self.searches.take(report),
             None => self.searches.stop(),
         }
     }
@@ -73,95 +74,96 @@ impl Work {
 /// What a promise's button shows, and what it does.
 struct PromiseChip {
     class: &'static str,
-    sign: &'static str,
-    /// The sign and the action in words.
+    icon: &'static str,
+    /// The verdict and the button's action, in words.
     means: &'static str,
     onclick: Callback<MouseEvent>,
 }
 
-/// The row, and a fold that says what was searched. Short searches start by themselves.
+/// The row of buttons, and a collapsible section that says what was searched. Short searches start by themselves.
 #[component]
-pub(super) fn Ever(props: &Props) -> Html {
-    let redraw = use_force_update();
-    let fold = use_node_ref();
-    let work = use_memo(props.subject.clone(), |subject| {
+pub(super) fn ModelCheckRow(props: &Props) -> Html {
+    let rerender = use_force_update();
+    let details = use_node_ref();
+    let checker = use_memo(props.subject.clone(), |subject| {
         let searches = Searches::of(&subject.scenario);
-        RefCell::new(Work {
+        RefCell::new(Checker {
             searches,
-            ..Work::default()
+            ..Checker::default()
         })
     });
     {
-        let (work, redraw) = (work.clone(), redraw.clone());
+        let (checker, rerender) = (checker.clone(), rerender.clone());
         let player = props.subject.app.player().clone();
         use_effect(move || {
-            let weak = Rc::downgrade(&work);
-            let heard = Callback::from(move |given| {
-                if let Some(work) = weak.upgrade() {
-                    work.borrow_mut().hear(given);
-                    redraw.force_update();
+            let weak = Rc::downgrade(&checker);
+            let on_report = Callback::from(move |report| {
+                if let Some(checker) = weak.upgrade() {
+                    checker.borrow_mut().receive(report);
+                    rerender.force_update();
                 }
             });
             if !player.state().is_dragging() {
-                work.borrow_mut().go_on(heard);
+                checker.borrow_mut().request_next(on_report);
             }
         });
     }
-    let button = |case: &Exploration| {
-        let (work, redraw, promise) = (work.clone(), redraw.clone(), case.promise);
+    let button = |exploration: &Exploration| {
+        let (checker, rerender, promise) = (checker.clone(), rerender.clone(), exploration.promise);
         let toggle = Callback::from(move |_| {
-            work.borrow_mut().searches.toggle(promise);
-            redraw.force_update();
+            checker.borrow_mut().searches.toggle(promise);
+            rerender.force_update();
         });
-        let fold = fold.clone();
-        let unfold = Callback::from(move |_| {
-            _ = fold
+        let details = details.clone();
+        let open_details = Callback::from(move |_| {
+            _ = details
                 .cast::<web_sys::Element>()
-                .map(|fold| fold.set_attribute("open", ""));
+                .map(|details| details.set_attribute("open", ""));
         });
         let PromiseChip {
             class,
-            sign,
+            icon,
             means,
             onclick,
-        } = chip(case, props, toggle, unfold);
+        } = chip(exploration, props, toggle, open_details);
         html! {
             <button type="button" {class} aria-label={tr!("{promise}: {means}", promise = tr(promise.title()))} title={means} {onclick}>
-                <b>{ sign }</b>{ tr(promise.title()) }
+                <b>{ icon }</b>{ tr(promise.title()) }
             </button>
         }
     };
-    let work = work.borrow();
-    let cases = work.searches.cases();
+    let checker = checker.borrow();
+    let cases = checker.searches.cases();
     html! {
         <section class="ever" aria-label={tr!("Can it ever break?")}>
             <h3>{ tr!("Can it ever break?") }</h3>
             <div class="row">{ for cases.iter().map(button) }</div>
             <p class="signs">{ tr!("✗ Yes: tap to watch · ✓ No, within bounds · ? Search longer") }</p>
-            <details ref={fold.clone()}>
+            <details ref={details.clone()}>
                 <summary>{ tr!("What was searched") }</summary>
                 <p>{ tr!("Many runs can miss what is rare. A search tries every order of events instead: two people write and read once or twice, and one replica may crash. A tick says nothing about more than that.") }</p>
-                <dl>{ for cases.iter().map(|case| in_words(case, props)) }</dl>
+                <dl>{ for cases.iter().map(|exploration| explanation(exploration, props)) }</dl>
             </details>
-            if work.has_failed { <p role="alert">{ tr!("A part of the program did not answer. Try again.") }</p> }
+            if checker.has_failed { <p role="alert">{ tr!("A part of the program did not answer. Try again.") }</p> }
         </section>
     }
 }
 
 fn chip(
-    case: &Exploration,
+    exploration: &Exploration,
     props: &Props,
     toggle: Callback<MouseEvent>,
-    unfold: Callback<MouseEvent>,
+    open_details: Callback<MouseEvent>,
 ) -> PromiseChip {
     let show = |run, seed| {
-        let (subject, promise) = (props.subject.clone(), case.promise);
+        let (subject, promise) = (props.subject.clone(), exploration.promise);
         Callback::from(move |_| {
-            subject.show(&run, seed);
+            subject.open_example(&run, seed);
             subject.app.show_first_violation_of(promise);
         })
     };
-    let (class, sign, means, onclick) = match (&case.finding, seen(case, props)) {
+    let in_map = map_finding(exploration, props);
+    let (class, icon, means, onclick) = match (&exploration.finding, in_map) {
         (SearchFinding::Broken(run), _) => (
             "some",
             "✗",
@@ -175,46 +177,47 @@ fn chip(
             show(props.subject.scenario.clone(), seed),
         ),
         (SearchFinding::Never, _)
-            if beyond_the_model(&props.subject.scenario).contains(&case.promise) =>
+            if beyond_the_model(&props.subject.scenario).contains(&exploration.promise) =>
         {
             (
                 "",
                 "(?)",
                 tr!(context: "a promise", "unsure: kept here, but the real system can break it"),
-                unfold,
+                open_details,
             )
         }
         (SearchFinding::Never, _) => (
             "none",
             "✓",
             tr!("No, within bounds. Show what was searched"),
-            unfold,
+            open_details,
         ),
-        (SearchFinding::Unanswered, _) => ("", "–", tr!("No answer. Show why"), unfold),
+        (SearchFinding::Unanswered, _) => ("", "–", tr!("No answer. Show why"), open_details),
         (SearchFinding::CutShort, _) => ("", "?", tr!("Not known yet. Search longer"), toggle),
         _ => ("", "…", tr!("Searching. Stop the search"), toggle),
     };
     PromiseChip {
         class,
-        sign,
+        icon,
         means,
         onclick,
     }
 }
 
-fn in_words(case: &Exploration, props: &Props) -> Html {
+fn explanation(exploration: &Exploration, props: &Props) -> Html {
     html! {
         <>
-            <dt>{ tr(case.promise.title()) }</dt>
+            <dt>{ tr(exploration.promise.title()) }</dt>
             <dd>
-                if let Some(finding) = seen(case, props) { { tr!("In the map, it is {broken_in_some_runs}.", broken_in_some_runs = finding.words()) }{ " " } }
-                if case.is_refused { <span lang="en">{ &case.says }</span> } else { { &case.says } }
+                if let Some(finding) = map_finding(exploration, props) { { tr!("In the map, it is {broken_in_some_runs}.", broken_in_some_runs = finding.words()) }{ " " } }
+                if exploration.is_refused { <span lang="en">{ &exploration.says }</span> } else { { &exploration.says } }
             </dd>
         </>
     }
 }
 
-fn seen(case: &Exploration, props: &Props) -> Option<FieldFinding> {
-    let mut seen = props.seen.iter();
-    Some(seen.find(|(promise, _)| case.promise == *promise)?.1)
+fn map_finding(exploration: &Exploration, props: &Props) -> Option<FieldFinding> {
+    let mut findings = props.broken_in_map.iter();
+    let (_, finding) = findings.find(|(promise, _)| exploration.promise == *promise)?;
+    Some(*finding)
 }

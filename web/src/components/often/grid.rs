@@ -1,4 +1,5 @@
-//! The map as a table of buttons. It is one stop for the Tab key, and the arrow keys move within it.
+//! Renders the *map* of the tab “How often”: a grid of violation rates, with the write quorum W on one axis, and the read quorum R
+//! or the lag on the other. Each cell is a button. The grid is one Tab stop, and the arrow keys move within it.
 
 use app_logic::edit::common::move_sliders;
 use app_logic::slider_map::{FieldFinding, SliderMap};
@@ -11,54 +12,52 @@ use super::map_work::with_map;
 use crate::app::context::AppContext;
 use crate::platform;
 
-/// With more columns, a field has no room for “%”.
-const ROOMY_COLUMNS: usize = 7;
+/// With more columns, a cell has no room for “%”.
+const WIDE_COLUMNS_MAX: usize = 7;
 
-/// The properties of the grid.
 #[derive(PartialEq, Properties)]
 pub struct Props {
-    /// The context.
     pub app: AppContext,
-    /// What each field says.
+    /// The result of each cell, row by row.
     pub findings: Vec<FieldFinding>,
 }
 
-/// The fields, with W beside them and the other slider below.
+/// The cells, with W beside them and the other slider below.
 #[component]
 pub fn Grid(props: &Props) -> Html {
-    let cursor = use_state_eq(|| None::<usize>);
+    let focused = use_state_eq(|| None::<usize>);
     with_map(|map| {
         let (axes, count) = (&map.axes, props.findings.len());
-        let width = axes.columns.len();
-        let stop = cursor.filter(|field| *field < count).unwrap_or(map.here);
+        let columns = axes.columns.len();
+        let tab_stop = focused.filter(|cell| *cell < count).unwrap_or(map.here);
         let row = |(row, (w, findings)): (usize, (&u32, &[FieldFinding]))| {
-            let fields = findings.iter().zip(row * width..);
+            let cells = findings.iter().zip(row * columns..);
             html! {
                 <tr>
                     if axes.has_w() {
                         <th scope="row">if let Some(mode) = axes.mode(*w) { <small>{ mode.name() }</small>{ " " } }{ w }</th>
                     }
-                    for (finding, field) in fields {
-                        <td>{ button(&props.app, map, field, *finding, field == stop, cursor.setter()) }</td>
+                    for (finding, cell) in cells {
+                        <td>{ cell_button(&props.app, map, cell, *finding, cell == tab_stop, focused.setter()) }</td>
                     }
                 </tr>
             }
         };
         let onkeydown = Callback::from(move |event: KeyboardEvent| {
-            if let Some(field) = field_for(&event.key(), stop, width, count) {
+            if let Some(cell) = cell_for_key(&event.key(), tab_stop, columns, count) {
                 event.prevent_default();
-                platform::focus_on(&format!(".slider-map [value='{field}']"));
+                platform::focus_on(&format!(".slider-map [value='{cell}']"));
             }
         });
-        let across = if axes.across == Parameter::Lag {
+        let x_axis_label = if axes.across == Parameter::Lag {
             tr!("Lag (ms)")
         } else {
             "R"
         };
         html! {
-            <div class={classes!("slider-map", (width > ROOMY_COLUMNS).then_some("dense"))}>
+            <div class={classes!("slider-map", (columns > WIDE_COLUMNS_MAX).then_some("dense"))}>
                 <table role="grid" aria-label={tr!("Runs that break the promise, in percent")} {onkeydown}>
-                    <tbody>{ for axes.rows.iter().zip(props.findings.chunks(width)).enumerate().map(row) }</tbody>
+                    <tbody>{ for axes.rows.iter().zip(props.findings.chunks(columns)).enumerate().map(row) }</tbody>
                     <tfoot>
                         <tr>
                             if axes.has_w() { <th scope="col" class="axis">{ "W" }<span aria-hidden="true">{ "↑" }</span></th> }
@@ -66,28 +65,28 @@ pub fn Grid(props: &Props) -> Html {
                         </tr>
                     </tfoot>
                 </table>
-                <p class="axis">{ across }<span aria-hidden="true">{ " →" }</span>if width > ROOMY_COLUMNS { <small>{ tr!("Fields are in %") }</small> }</p>
+                <p class="axis">{ x_axis_label }<span aria-hidden="true">{ " →" }</span>if columns > WIDE_COLUMNS_MAX { <small>{ tr!("Fields are in %") }</small> }</p>
             </div>
         }
     })
 }
 
-fn button(
+fn cell_button(
     app: &AppContext,
     map: &SliderMap,
-    field: usize,
+    cell: usize,
     finding: FieldFinding,
-    is_stop: bool,
-    cursor: UseStateSetter<Option<usize>>,
+    is_tab_stop: bool,
+    focused: UseStateSetter<Option<usize>>,
 ) -> Html {
-    let is_here = field == map.here;
-    let is_near = is_here && !map.is_exact;
-    let is_share = matches!(finding, FieldFinding::Broken { .. });
-    let (mut position, mut words) = (map.axes.name(field), finding.words());
-    if is_near {
+    let is_current = cell == map.here;
+    let is_nearest = is_current && !map.is_exact;
+    let is_percentage = matches!(finding, FieldFinding::Broken { .. });
+    let (mut position, mut words) = (map.axes.name(cell), finding.words());
+    if is_nearest {
         position = tr!("{position} (nearest to your lag)");
     }
-    if is_share {
+    if is_percentage {
         words = tr!("{share}, {words}", share = finding.sign() + " %");
     }
     let name = tr!("{position}: {words}");
@@ -99,40 +98,40 @@ fn button(
     html! {
         <button
             type="button"
-            class={classes!(class, is_near.then_some("near"))}
-            value={field.to_string()}
-            tabindex={if is_stop { "0" } else { "-1" }}
-            aria-current={is_here.then_some("true")}
+            class={classes!(class, is_nearest.then_some("near"))}
+            value={cell.to_string()}
+            tabindex={if is_tab_stop { "0" } else { "-1" }}
+            aria-current={is_current.then_some("true")}
             aria-label={name.clone()}
             title={name}
-            onfocus={move |_| cursor.set(Some(field))}
-            onclick={app.callback(move |app| go_to(app, field))}
-        >{ finding.sign() }if is_share { <small>{ " %" }</small> }</button>
+            onfocus={move |_| focused.set(Some(cell))}
+            onclick={app.callback(move |app| select_cell(app, cell))}
+        >{ finding.sign() }if is_percentage { <small>{ " %" }</small> }</button>
     }
 }
 
-/// Gives the run the settings of a field. Its seed stays.
-fn go_to(app: &AppContext, field: usize) {
-    let now = &app.store().scenario;
-    match with_map(|map| map.axes.scenario(field)) {
-        Some(there) if has_same_runs(&there, now) => {}
-        Some(there) => app.edit(&|state| move_sliders(state, &there)),
+/// Applies the settings of a cell to the open run, and keeps its seed.
+fn select_cell(app: &AppContext, cell: usize) {
+    let current = &app.store().scenario;
+    match with_map(|map| map.axes.scenario(cell)) {
+        Some(target) if has_same_runs(&target, current) => {}
+        Some(target) => app.edit(&|state| move_sliders(state, &target)),
         None => app.show_error(tr!("This field does not fit the other settings.").to_owned()),
     }
 }
 
-/// The field to which a key leads.
-pub(super) fn field_for(key: &str, from: usize, width: usize, count: usize) -> Option<usize> {
-    let first = from - from % width;
-    let last = first + width - 1;
+/// The index of the cell that a key press moves to, in a grid that is numbered row by row.
+pub(super) fn cell_for_key(key: &str, from: usize, columns: usize, count: usize) -> Option<usize> {
+    let row_start = from - from % columns;
+    let row_end = row_start + columns - 1;
     Some(match key {
-        "ArrowLeft" => from.saturating_sub(1).max(first),
-        "ArrowRight" => last.min(from + 1),
-        "ArrowUp" => from.checked_sub(width).unwrap_or(from),
-        "ArrowDown" if from + width < count => from + width,
+        "ArrowLeft" => from.saturating_sub(1).max(row_start),
+        "ArrowRight" => row_end.min(from + 1),
+        "ArrowUp" => from.checked_sub(columns).unwrap_or(from),
+        "ArrowDown" if from + columns < count => from + columns,
         "ArrowDown" => from,
-        "Home" => first,
-        "End" => last,
+        "Home" => row_start,
+        "End" => row_end,
         _ => return None,
     })
 }

@@ -1,4 +1,5 @@
-//! The page's map, and the workers that fill it while the tab is open.
+//! Holds the [`SliderMap`] of the tab “How often” (a grid of violation rates over two sliders), and fills it with workers while
+//! the tab is open.
 
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
@@ -13,8 +14,8 @@ use super::Subject;
 use crate::app::player::Player;
 use crate::workers::pool::{BatchSource, WorkerPool};
 
-/// New results wait this long for others, and are drawn together.
-const DRAW_MS: u32 = 150;
+/// New results wait this long for others, and are rendered together.
+const RENDER_DELAY_MS: u32 = 150;
 
 thread_local! {
     /// The map stays while another tab is open.
@@ -22,16 +23,15 @@ thread_local! {
 }
 
 /// Reads or changes the map. Call [`use_map`] first.
-pub fn with_map<T>(look: impl FnOnce(&mut SliderMap) -> T) -> T {
-    MAP.with_borrow_mut(|map| look(map.as_mut().expect("the tab has made the map")))
+pub fn with_map<T>(action: impl FnOnce(&mut SliderMap) -> T) -> T {
+    MAP.with_borrow_mut(|map| action(map.as_mut().expect("the tab has made the map")))
 }
 
-/// What the workers of the map report to. While a slider moves, they get no work and nothing is drawn.
+/// Hands batches of seeds to the workers, and stores their results. While a slider moves, it hands out and renders nothing.
 pub struct MapWork {
     player: Player,
-    redraw: UseForceUpdateHandle,
-    /// The next drawing of new results.
-    drawing: Rc<Cell<Option<Timeout>>>,
+    rerender: UseForceUpdateHandle,
+    render_timer: Rc<Cell<Option<Timeout>>>,
     has_failed: Cell<bool>,
 }
 
@@ -41,41 +41,41 @@ impl MapWork {
         self.has_failed.get()
     }
 
-    /// Goes on with new workers.
+    /// Clears the failure, so that the next render starts new workers.
     pub fn try_again(&self) {
         self.has_failed.set(false);
-        self.redraw.force_update();
+        self.rerender.force_update();
     }
 
     fn fail(&self) {
         self.has_failed.set(true);
-        self.draw_soon();
+        self.schedule_render();
     }
 
-    fn draw_soon(&self) {
-        let (player, redraw) = (self.player.clone(), self.redraw.clone());
-        let drawing = Rc::downgrade(&self.drawing);
-        let draw = move || {
-            drop(drawing.upgrade().map(|drawing| drawing.take()));
+    fn schedule_render(&self) {
+        let (player, rerender) = (self.player.clone(), self.rerender.clone());
+        let render_timer = Rc::downgrade(&self.render_timer);
+        let render = move || {
+            drop(render_timer.upgrade().map(|timer| timer.take()));
             if !player.state().is_dragging() {
-                redraw.force_update();
+                rerender.force_update();
             }
         };
-        let due = self.drawing.take();
-        self.drawing
-            .set(due.or_else(|| Some(Timeout::new(DRAW_MS, draw))));
+        let pending = self.render_timer.take();
+        self.render_timer
+            .set(pending.or_else(|| Some(Timeout::new(RENDER_DELAY_MS, render))));
     }
 }
 
 impl BatchSource for MapWork {
     fn next_batch(&self) -> Option<SeedBatch> {
-        let waits = self.has_failed() || self.player.state().is_dragging();
-        (!waits).then(|| with_map(SliderMap::next_batch))?
+        let is_suspended = self.has_failed() || self.player.state().is_dragging();
+        (!is_suspended).then(|| with_map(SliderMap::next_batch))?
     }
 
-    fn take(&self, batch: &SeedBatch, given: &Survey, took_ms: f64) -> bool {
-        with_map(|map| map.take(batch, given, took_ms));
-        self.draw_soon();
+    fn take(&self, batch: &SeedBatch, survey: &Survey, took_ms: f64) -> bool {
+        with_map(|map| map.take(batch, survey, took_ms));
+        self.schedule_render();
         true
     }
 
@@ -85,7 +85,7 @@ impl BatchSource for MapWork {
     }
 }
 
-/// Makes the map follow the subject, and fills it. The workers stop with the component.
+/// Keeps the map in step with the subject's settings, and fills it. The workers stop when the component unmounts.
 #[hook]
 pub(super) fn use_map(subject: &Subject) -> Rc<MapWork> {
     use_memo(subject.clone(), |subject| {
@@ -94,20 +94,20 @@ pub(super) fn use_map(subject: &Subject) -> Rc<MapWork> {
             None => *map = Some(SliderMap::of(&subject.scenario)),
         });
     });
-    let redraw = use_force_update();
+    let rerender = use_force_update();
     let work = use_memo((), |()| MapWork {
         player: subject.app.player().clone(),
-        redraw,
-        drawing: Rc::default(),
+        rerender,
+        render_timer: Rc::default(),
         has_failed: Cell::new(false),
     });
     let pool = use_mut_ref(|| None::<Rc<WorkerPool>>);
     let source = Rc::clone(&work);
     use_effect(move || {
         let mut pool = pool.borrow_mut();
-        let (made, of) = with_map(|map| map.progress());
+        let (done, total) = with_map(|map| map.progress());
         match &*pool {
-            _ if source.has_failed() || made == of => *pool = None,
+            _ if source.has_failed() || done == total => *pool = None,
             Some(pool) => pool.wake(),
             None => {
                 *pool = WorkerPool::hire_for(source.clone(), Callback::noop());

@@ -1,4 +1,6 @@
-//! "Which results are possible?": a row of values for each result of the present settings. A click opens its run.
+//! “Which results are possible?”: the values that reads can return, and that replicas can end with, under the current settings.
+//!
+//! A worker finds them by trying every order of events. Each result is a table row, and a click opens a run that produces it.
 
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -13,7 +15,8 @@ use crate::workers::requests::ListResults;
 use crate::workers::worker::Worker;
 
 #[derive(Default)]
-struct Work {
+struct Search {
+    /// The results so far.
     listed: Option<Rc<Listed>>,
     /// If this is dropped, the worker stops at once.
     worker: Option<Worker>,
@@ -21,56 +24,57 @@ struct Work {
     has_failed: bool,
 }
 
-impl Work {
-    /// Asks for a piece of the search: the first one of a document, or else the next one.
-    fn ask(&mut self, document: String) {
+impl Search {
+    /// Requests a step of the search: the first one for a scenario's JSON, or the next one if `document` is empty.
+    fn request(&mut self, document: String) {
         let request = ListResults { document };
         self.worker.take_if(|worker| worker.send(&request).is_err());
         self.has_failed = self.worker.is_none();
     }
 
-    fn hear(&mut self, listed: Option<Listed>) {
+    fn receive(&mut self, listed: Option<Listed>) {
         self.has_failed = listed.is_none();
         match &listed {
-            Some(listed) if !listed.is_over => self.ask(String::new()),
+            Some(listed) if !listed.is_over => self.request(String::new()),
             _ => self.worker = None,
         }
         self.listed = listed.map(Rc::new);
     }
 }
 
-/// A fold with a button, and the results once they are listed.
+/// A collapsible section with a button that starts or stops the search, and the results once it has finished.
 #[component]
-pub fn Possible(props: &SubjectProps) -> Html {
-    let redraw = use_force_update();
-    let work = use_memo(props.subject.clone(), |_| RefCell::<Work>::default());
+pub fn PossibleResults(props: &SubjectProps) -> Html {
+    let rerender = use_force_update();
+    let search = use_memo(props.subject.clone(), |_| RefCell::<Search>::default());
     let onclick = {
-        let (work, scenario) = (work.clone(), props.subject.scenario.clone());
+        let (search, scenario) = (search.clone(), props.subject.scenario.clone());
         Callback::from(move |_: MouseEvent| {
-            if work.take().worker.is_none() {
-                let heard = {
-                    let (work, redraw) = (Rc::downgrade(&work), redraw.clone());
+            // Taking the state resets it, which stops a running search.
+            if search.take().worker.is_none() {
+                let on_reply = {
+                    let (search, rerender) = (Rc::downgrade(&search), rerender.clone());
                     let scenario = scenario.clone();
                     Callback::from(move |mut listed: Option<Listed>| {
                         if let Some(listed) = &mut listed {
                             listed.translate(&scenario.names);
                         }
-                        if let Some(work) = work.upgrade() {
-                            work.borrow_mut().hear(listed);
-                            redraw.force_update();
+                        if let Some(search) = search.upgrade() {
+                            search.borrow_mut().receive(listed);
+                            rerender.force_update();
                         }
                     })
                 };
-                let mut work = work.borrow_mut();
-                work.worker = Worker::spawn::<ListResults>(heard);
-                work.ask(scenario.document.to_string());
+                let mut search = search.borrow_mut();
+                search.worker = Worker::spawn::<ListResults>(on_reply);
+                search.request(scenario.document.to_string());
             }
-            redraw.force_update();
+            rerender.force_update();
         })
     };
-    let work = work.borrow();
-    let is_listing = work.worker.is_some();
-    let over = work.listed.as_ref().filter(|listed| listed.is_over);
+    let search = search.borrow();
+    let is_listing = search.worker.is_some();
+    let finished = search.listed.as_ref().filter(|listed| listed.is_over);
     html! {
         <details class="possible" aria-label={tr!("Which results are possible?")}>
             <summary>{ tr!("Which results are possible?") }</summary>
@@ -78,8 +82,8 @@ pub fn Possible(props: &SubjectProps) -> Html {
                 <button type="button" {onclick}>{ if is_listing { tr!("Stop listing") } else { tr!("List them") } }</button>
                 <span role="status">
                     if is_listing { { tr!("Trying every order of events…") } }
-                    if work.has_failed { { tr!("A part of the program did not answer. Try again.") } }
-                    if let Some(listed) = over {
+                    if search.has_failed { { tr!("A part of the program did not answer. Try again.") } }
+                    if let Some(listed) = finished {
                         if listed.is_complete {
                             <b class="complete"><span aria-hidden="true">{ "✓ " }</span>{ tr!(context: "a list", "Complete") }</b>
                         } else {
@@ -88,11 +92,11 @@ pub fn Possible(props: &SubjectProps) -> Html {
                     }
                 </span>
             </div>
-            if let Some(listed) = over {
-                { table(tr!("The reads can return"), listed, |it| &it.reads, &props.subject) }
-                { table(tr!("The final values can be"), listed, |it| &it.finals, &props.subject) }
+            if let Some(listed) = finished {
+                { table(tr!("The reads can return"), listed, |listed| &listed.reads, &props.subject) }
+                { table(tr!("The final values can be"), listed, |listed| &listed.finals, &props.subject) }
             }
-            if let Some(listed) = &work.listed {
+            if let Some(listed) = &search.listed {
                 <p>
                     if listed.has_stand_ins { { tr!("These clients do too much for a search, so {alice} writes once and {bob} reads twice.", alice = name("Alice"), bob = name("Bob")) }{ " " } }
                     if listed.is_refused() { <span lang="en">{ &listed.says }</span> } else { { &listed.says } }
@@ -105,16 +109,16 @@ pub fn Possible(props: &SubjectProps) -> Html {
 fn table(
     title: &'static str,
     listed: &Rc<Listed>,
-    of: fn(&Listed) -> &ResultTable,
+    select_table: fn(&Listed) -> &ResultTable,
     subject: &Subject,
 ) -> Html {
-    let ResultTable { columns, rows } = of(listed);
-    let row = |(place, row): (usize, &ResultRow)| {
+    let ResultTable { columns, rows } = select_table(listed);
+    let row = |(index, row): (usize, &ResultRow)| {
         let (listed, subject) = (Rc::clone(listed), subject.clone());
         // A click on the button reaches its row too.
         let onclick = Callback::from(move |_| {
-            if let Some((scenario, at)) = of(&listed).rows[place].run() {
-                subject.show(&scenario, scenario.seed);
+            if let Some((scenario, at)) = select_table(&listed).rows[index].run() {
+                subject.open_example(&scenario, scenario.seed);
                 subject.app.pause_at(at);
             }
         });
@@ -131,8 +135,8 @@ fn table(
             </tr>
         }
     };
-    let column = |(who, key): &(String, String)| {
-        html! { <th scope="col">if !who.is_empty() { <bdi>{ who }</bdi>{ " " } }<small><bdi>{ key }</bdi></small></th> }
+    let column = |(client, key): &(String, String)| {
+        html! { <th scope="col">if !client.is_empty() { <bdi>{ client }</bdi>{ " " } }<small><bdi>{ key }</bdi></small></th> }
     };
     html! {
         if !rows.is_empty() {
@@ -148,10 +152,10 @@ fn table(
 }
 
 fn chips(cell: &[Chip]) -> Html {
-    let chip = |(place, chip): (usize, &Chip)| {
+    let chip = |(index, chip): (usize, &Chip)| {
         html! {
             <>
-                if place > 0 { { " ≠ " } }
+                if index > 0 { { " ≠ " } }
                 <bdi class={format!("value v{}", chip.colour)}>{ &chip.text }</bdi>
             </>
         }

@@ -1,4 +1,4 @@
-//! The switch between the playground's two activities.
+//! The switch between the playground's two activities: a single payment, and live traffic (a continuous workload).
 
 use app_logic::edit::playground::Click;
 use playground::{Activity, Film, PlaygroundScene, Setup};
@@ -14,36 +14,34 @@ pub fn activities(app: &AppContext) -> Html {
 
 fn switch(app: AppContext) -> Html {
     let store = app.store();
-    let Some(playground) = store
-        .playground()
-        .filter(|_| store.selection.controls.is_none())
-    else {
+    let (Some(playground), None) = (store.playground(), &store.selection.controls) else {
         return Html::default();
     };
-    let side = |name: &str, scene: Option<PlaygroundScene>, is_pressed: bool| {
+    // Without a `scene`, the button opens the payment that matches the current situation.
+    let option = |name: &str, scene: Option<PlaygroundScene>, is_pressed: bool| {
         // The mode and the situation may have changed since this was rendered.
         let onclick = app.callback(move |app| {
             let store = app.store();
-            let payment = store.status().map(|status| match store.live_traffic() {
+            let payment_scene = store.status().map(|status| match store.live_traffic() {
                 Some(_) => status.situation().scene(),
                 None => status.settings.scene(),
             });
-            if let Some(scene) = scene.or(payment) {
+            if let Some(scene) = scene.or(payment_scene) {
                 app.click(Click::Activity(scene, Setup::of(&store.scenario).mode));
             }
         });
         html! { <button type="button" aria-pressed={is_pressed.to_string()} {onclick}>{ name }</button> }
     };
     let is_live = playground.activity() == Activity::Live;
-    let film = if is_live {
+    let payment_activity = if is_live {
         Activity::Payment(Film::OwnRead)
     } else {
         playground.activity()
     };
     html! {
         <div class="switch activities">
-            { side(film.name(), None, !is_live) }
-            { side(Activity::Live.name(), Some(PlaygroundScene::Live), is_live) }
+            { option(payment_activity.name(), None, !is_live) }
+            { option(Activity::Live.name(), Some(PlaygroundScene::Live), is_live) }
         </div>
     }
 }

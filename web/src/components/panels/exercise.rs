@@ -1,4 +1,7 @@
-//! An exercise: the goal, a button that checks the settings, and the result. A check ends by playing a run that shows its result.
+//! The panel of an exercise: a scenario with a goal, which the user must reach by changing settings.
+//!
+//! “Check my settings” starts an [`Attempt`], which runs the scenario under many seeds in a worker. A check ends by playing a run
+//! that shows its result.
 
 use std::sync::Arc;
 
@@ -43,13 +46,13 @@ pub fn Exercise(props: &TickProps) -> Html {
     let app = &use_ticks(&props.app, props.group);
     let attempt = use_attempt();
     let scenario = &app.store().scenario;
-    // The page around a figure would take a result of other settings for one of these.
-    let is_astray = attempt
+    // A check of other settings is cancelled, because a figure's host page would take its result for that of the current ones.
+    let is_outdated = attempt
         .look(|job| job.task().is_some() && job.work().scenario().document != scenario.document);
-    use_effect_with(is_astray == Some(true), {
+    use_effect_with(is_outdated == Some(true), {
         let attempt = attempt.clone();
-        move |is_astray| {
-            if *is_astray {
+        move |is_outdated| {
+            if *is_outdated {
                 attempt.forget();
             }
         }
@@ -69,16 +72,17 @@ pub fn Exercise(props: &TickProps) -> Html {
         })
     });
     let check = check.flatten();
-    // The verdict returns with the settings that it is about, but only a click plays a run.
-    let is_play_due = use_mut_ref(|| false);
+    // The verdict reappears whenever its settings do, but only a click on the button plays a run.
+    let should_play_result = use_mut_ref(|| false);
     let done = check
         .as_ref()
         .filter(|check| check.progress == WorkProgress::Done);
     if let Some(check) = done
-        && is_play_due.take()
+        && should_play_result.take()
     {
         let (outcome, failing_seed) = (check.outcome.clone(), check.failing_seed);
-        let play = app.run_callback(move |app, ()| play(app, outcome.as_ref(), failing_seed));
+        let play =
+            app.run_callback(move |app, ()| play_result(app, outcome.as_ref(), failing_seed));
         let show = move || {
             play.emit(());
             let verdict =
@@ -92,7 +96,7 @@ pub fn Exercise(props: &TickProps) -> Html {
         let exercise = exercise.clone();
         move |is_solved| {
             if *is_solved {
-                keep_solved(&exercise.title);
+                save_solved(&exercise.title);
             }
         }
     });
@@ -104,26 +108,26 @@ pub fn Exercise(props: &TickProps) -> Html {
             (attempt.clone(), Arc::clone(scenario), exercise.clone());
         app.callback(move |app| {
             app.pause();
-            // The URL follows only while time stands still, and the result will start it.
+            // The URL is updated only while paused, and the result will start playback.
             routing::write_url(app);
             let work = Attempt::at(&exercise, &scenario, None);
             attempt.start(Job::new(&scenario, 0, work));
-            is_play_due.replace(true);
+            should_play_result.replace(true);
         })
     };
     let stop = {
         let attempt = attempt.clone();
         Callback::from(move |_: MouseEvent| attempt.forget())
     };
-    let going = check
+    let running = check
         .as_ref()
         .filter(|check| check.progress == WorkProgress::Going);
-    let is_void = breaks_a_lock(&exercise, scenario);
+    let changes_locked_setting = breaks_a_lock(&exercise, scenario);
     html! {
         <section class={classes!("exercise", is_solved.then_some("solved"))} aria-label={tr!("Exercise")}>
             <p class="goal">{ task(goal, &board) }</p>
             <p role="status">
-                if is_void {
+                if changes_locked_setting {
                     <b>{ tr(LOCKED) }</b>
                 } else if let Some(check) = check.as_ref().filter(|check| !check.verdict.is_empty()) {
                     <b>if is_solved { <span aria-hidden="true">{ "✓ " }</span> }{ &check.verdict }</b>{ &check.remarks }
@@ -131,21 +135,21 @@ pub fn Exercise(props: &TickProps) -> Html {
             </p>
             <div class="row">
                 // Both actions use the same button, so that it keeps the focus.
-                <button type="button" onclick={if going.is_some() { stop } else { start }}>{ if going.is_some() { tr!(context: "button", "Cancel") } else { tr!("Check my settings") } }</button>
-                if let Some(Check { runs: (made, of), .. }) = going {
-                    <progress max={of.to_string()} value={made.to_string()} aria-label={tr!("Runs tried")}></progress>
+                <button type="button" onclick={if running.is_some() { stop } else { start }}>{ if running.is_some() { tr!(context: "button", "Cancel") } else { tr!("Check my settings") } }</button>
+                if let Some(Check { runs: (tried, total), .. }) = running {
+                    <progress max={total.to_string()} value={tried.to_string()} aria-label={tr!("Runs tried")}></progress>
                 }
-                if is_void {
-                    <button type="button" class="link" onclick={app.callback(start_again)}>{ tr!("Start again") }</button>
+                if changes_locked_setting {
+                    <button type="button" class="link" onclick={app.callback(reset)}>{ tr!("Start again") }</button>
                 }
             </div>
         </section>
     }
 }
 
-/// Notes a solved exercise for the lessons: by its story's name, or by its title if the story is in the URL. A figure in a
-/// frame tells the page around it instead.
-fn keep_solved(title: &str) {
+/// Saves an exercise as solved, for the lessons: by its story's name, or by its title if the story is in the URL. A figure in an
+/// iframe reports to its host page instead.
+fn save_solved(title: &str) {
     let url = routing::synced_url();
     let name = Some(url.name())
         .filter(|name| !name.is_empty())
@@ -156,21 +160,18 @@ fn keep_solved(title: &str) {
     }
 }
 
-/// Opens the exercise as its author wrote it. A locked knob can't be turned back.
-fn start_again(app: &AppContext) {
+/// Reopens the exercise as its author wrote it, because the user has no control with which to restore a locked setting.
+fn reset(app: &AppContext) {
     let (store, start) = (app.store(), CursorTarget::At(SimTime::ZERO));
-    app.open(story::load(
-        story_of(&store),
-        store.story_text.clone(),
-        start,
-    ));
+    let text = store.story_text.clone();
+    app.open(story::load(story_of(&store), text, start));
     // The button that had the focus is gone.
     platform::focus_on(".exercise button");
 }
 
 /// Plays the open run from its start, or one that has failed if the open one does not. With reduced motion, it goes straight to
 /// the result.
-fn play(app: &AppContext, outcome: Option<&AttemptOutcome>, failing_seed: Option<u64>) {
+fn play_result(app: &AppContext, outcome: Option<&AttemptOutcome>, failing_seed: Option<u64>) {
     let fails_here = matches!(outcome, Some(AttemptOutcome::Broken { promise, .. })
         if app.with(|run, _| run_index::first_violation_index(run, *promise)).is_some());
     match failing_seed.filter(|seed| !fails_here && *seed != app.store().seed) {
@@ -186,15 +187,15 @@ fn play(app: &AppContext, outcome: Option<&AttemptOutcome>, failing_seed: Option
     }
 }
 
-/// Makes runs under many seeds. At the end, the page around a figure gets the result.
+/// The worker that runs a scenario under many seeds. When it is done, a figure's host page gets the result.
 #[hook]
 pub fn use_attempt() -> FixWorker<Attempt> {
     let attempt = use_runner::<Attempt>();
     let is_done = attempt.look(|job| job.progress() == WorkProgress::Done);
-    let (is_done, told) = (is_done == Some(true), attempt.clone());
+    let (is_done, worker) = (is_done == Some(true), attempt.clone());
     use_effect_with(is_done, move |is_done| {
         if *is_done {
-            told.look(|job| say(&in_english(|| HostEvent::result(job.work()))));
+            worker.look(|job| say(&in_english(|| HostEvent::result(job.work()))));
         }
     });
     attempt

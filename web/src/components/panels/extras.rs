@@ -1,4 +1,4 @@
-//! What the visitor has added to the playground: fixes with their prices, a preset, settings and actions.
+//! The row of the user's additions to the playground: fixes with their costs, a preset, settings and actions.
 
 use app_logic::edit::playground::Click;
 use playground::{ExtraLabel, Playground};
@@ -9,7 +9,7 @@ use crate::app::context::AppProps;
 use crate::components::widgets::derived::use_derived;
 use crate::platform;
 
-/// A button for each, which takes it back.
+/// A button for each addition, which removes it.
 #[component]
 pub fn Extras(props: &AppProps) -> Html {
     let tried = props.app.store().tried_setup.clone();
@@ -21,17 +21,17 @@ pub fn Extras(props: &AppProps) -> Html {
     })
     .unwrap_or_default();
     let button = |label: &ExtraLabel| {
-        let (app, without) = (props.app.clone(), label.without.clone());
+        let (app, reverted) = (props.app.clone(), label.without.clone());
         let onclick = is_current.then(|| {
             Callback::from(move |event: MouseEvent| {
                 // This button disappears, so the player gets the focus.
                 platform::focus_on_player(platform::around(&event, "[data-figure]"));
-                app.click(Click::Try(without.clone()));
+                app.click(Click::Try(reverted.clone()));
             })
         });
-        let does = tr!("Take back: {change}", change = label.name);
+        let action = tr!("Take back: {change}", change = label.name);
         html! {
-            <button type="button" class={(!label.is_on).then_some("off")} aria-label={format!("{does} {}", label.remark)} title={does} {onclick}>
+            <button type="button" class={(!label.is_on).then_some("off")} aria-label={format!("{action} {}", label.remark)} title={action} {onclick}>
                 <span><b>{ &label.name }</b>{ " " }<i>{ &label.remark }</i></span>{ "✕" }
             </button>
         }

@@ -1,4 +1,4 @@
-//! What stands around the stage: the toolbar, the lamps and the offer of a fix.
+//! The bars and panels around the stage: the top bar, the toolbar, the status lamps, the exercise, and the suggested fix.
 
 pub mod activities;
 pub mod exercise;

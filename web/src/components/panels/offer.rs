@@ -1,4 +1,4 @@
-//! What a broken promise offers: its best fix as one button, and the panel that explains it.
+//! The buttons that appear at a violation: **Try** applies the best fix, and the others open the tabs Fixes and Why.
 
 use app_logic::edit::common::apply_remedy;
 use playground::payment::PaymentResult;
@@ -15,55 +15,58 @@ use crate::components::widgets::derived::use_deferred;
 use crate::platform;
 use app_logic::store::{PageState, PanelTab};
 
-/// How long a violation has to stay before fixes are tried, in milliseconds. So a slider that passes by never waits.
-const REST_MS: u32 = 250;
+/// How long a violation has to stay before fixes are tried, so that a moving slider never waits for them.
+const DEBOUNCE_MS: u32 = 250;
 
-/// The buttons, while a violation is lit. In the playground, they stay as long as somebody's screen is red.
+/// The buttons, while a violation is highlighted. In the playground, they stay as long as a client's screen shows a wrong value.
 #[component]
 pub fn Offer(props: &AppProps) -> Html {
     let app = &use_ticks(&props.app, RenderGroup::Caption);
     let store = app.store();
     let harm = app.with(|run, index| current_harm(app, run, index));
-    // In an exercise, the fix is the answer. And once all fixes are listed, one list is enough.
-    let harm =
-        harm.filter(|_| store.scenario.goal.is_none() && store.panel != Some(PanelTab::Fixes));
-    let harm = harm.filter(|_| offers_fixes(&store));
+    // In an exercise, the fix is the answer. And while the Fixes tab is open, its list is enough.
+    let is_offered = store.scenario.goal.is_none()
+        && store.panel != Some(PanelTab::Fixes)
+        && offers_fixes(&store);
+    let harm = if is_offered { harm } else { None };
     let common = use_common(harm.is_some());
     // A longer run may show that another fix is better.
     let input = common
         .and(harm)
         .map(|(_, harm)| (harm, app.run().is_fully_simulated()));
-    let remedy = use_deferred(app, input, REST_MS, move |open, (harm, _)| {
-        open.with(|run, index| (common?.suggest_fix)(open.playground.as_deref(), run, index, harm))
+    let remedy = use_deferred(app, input, DEBOUNCE_MS, move |open_run, (harm, _)| {
+        open_run.with(|run, index| {
+            (common?.suggest_fix)(open_run.playground.as_deref(), run, index, harm)
+        })
     });
-    let Some(((number, _), fix)) = harm.zip(remedy.as_deref()) else {
+    let Some(((violation, _), fix)) = harm.zip(remedy.as_deref()) else {
         return html! { <div class="offer"></div> };
     };
-    let open = |tab, number| {
+    let open_tab = |tab, violation| {
         app.run_callback(move |app, _| {
             app.pause();
-            app.return_to_violation(number);
+            app.return_to_violation(violation);
             app.show_panel(Some(tab));
         })
     };
     html! {
         <div class="offer">
-            if let Some(fix) = &fix { { try_it(app, fix, number) } }
+            if let Some(fix) = &fix { { try_button(app, fix, violation) } }
             // An open panel has tabs for these.
-            if let Some(number) = number.filter(|_| !routing::is_embedded() && store.panel.is_none()) {
-                if fix.is_none() { <button type="button" onclick={open(PanelTab::Fixes, number)}>{ tr!("Look for a fix") }</button> }
-                <button type="button" onclick={open(PanelTab::Why, number)}>{ tr!("Why?") }</button>
+            if let Some(violation) = violation && !routing::is_embedded() && store.panel.is_none() {
+                if fix.is_none() { <button type="button" onclick={open_tab(PanelTab::Fixes, violation)}>{ tr!("Look for a fix") }</button> }
+                <button type="button" onclick={open_tab(PanelTab::Why, violation)}>{ tr!("Why?") }</button>
             }
         </div>
     }
 }
 
-/// A figure with chosen controls offers none, because the text around it says what to try.
+/// Whether fixes are suggested. A figure whose author has chosen its controls suggests none: its host page says what to try.
 pub(super) fn offers_fixes(store: &PageState) -> bool {
     !routing::has_knobs_parameter() && store.selection.controls.is_none()
 }
 
-/// The harm on the screen, with the index of its violation. A payment that is only out of reach has none.
+/// The problem on the screen, with the index of its violation. A payment that is only unreachable has no violation.
 fn current_harm(
     app: &AppContext,
     run: &dyn Run,
@@ -86,21 +89,21 @@ fn current_harm(
     Some((violation, Harm::Violation(promise)))
 }
 
-/// The button that runs the violation with this number again, with a fix.
-pub(super) fn try_it(app: &AppContext, remedy: &Remedy, number: Option<usize>) -> Html {
+/// The **Try** button, which returns to the violation and applies the remedy.
+pub(super) fn try_button(app: &AppContext, remedy: &Remedy, violation: Option<usize>) -> Html {
     let (fix, why) = match remedy {
         Remedy::Fix(fix) => (&*fix.name, Some(fix.why.clone())),
         Remedy::Mode(mode) => (mode.name(), None),
     };
-    let words = tr!("Try: {fix}");
+    let label = tr!("Try: {fix}");
     let remedy = remedy.clone();
     let onclick = app.run_callback(move |app, event: MouseEvent| {
         // This button disappears with the violation, so the player gets the focus.
         platform::focus_on_player(platform::around(&event, "[data-figure]"));
-        if let Some(number) = number {
-            app.return_to_violation(number);
+        if let Some(violation) = violation {
+            app.return_to_violation(violation);
         }
         app.edit(&|state| apply_remedy(state, &remedy));
     });
-    html! { <button type="button" class="best" title={why} data-short={tr!("Try a fix")} {onclick}><span>{ words }</span></button> }
+    html! { <button type="button" class="best" title={why} data-short={tr!("Try a fix")} {onclick}><span>{ label }</span></button> }
 }

@@ -1,13 +1,13 @@
-//! Where the bar at the top leads. `crates/dev/xtask` includes this file, for the pages that have no program.
+//! The links of the top bar. `crates/dev/xtask` includes this file to build the same bar for the static pages.
 
 use text::msg;
 
 /// A link of the bar.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub struct Link {
-    /// What it is called, in English. Its translation has the context "page of the site".
+    /// The label, in English. Its translation has the context "page of the site".
     pub label: &'static str,
-    /// Its address: a file of the site, or what follows the address of the page with the program.
+    /// A file of the site, or a URL fragment of the app.
     pub address: &'static str,
 }
 
@@ -15,7 +15,7 @@ const fn link(label: &'static str, address: &'static str) -> Link {
     Link { label, address }
 }
 
-/// If the visitor has changed the playground in this tab, the link leads to that run instead.
+/// The playground. If the user has changed it in this tab, the bar links to that run instead.
 pub const PLAYGROUND: Link = link(
     msg!(context: "page of the site", "Playground"),
     "#playground",
@@ -24,14 +24,14 @@ pub const PLAYGROUND: Link = link(
 pub const STORIES: Link = link(msg!(context: "page of the site", "Stories"), "stories.html");
 /// The lessons. On a phone, only this link is outside the menu.
 pub const LEARN: Link = link(msg!(context: "page of the site", "Learn"), "learn.html");
-/// The first puzzle that the visitor has not solved.
+/// The first puzzle that the user has not solved.
 pub const PUZZLES: Link = link(msg!(context: "page of the site", "Puzzles"), "#puzzles");
 /// Real systems under the same conditions.
 pub const COMPARE: Link = link(msg!(context: "page of the site", "Compare"), "#compare");
 /// The editor.
 pub const WRITE: Link = link(msg!(context: "page of the site", "Write"), "#write");
 
-/// The places, in their order.
+/// The bar's main links, in order.
 pub const PLACES: [Link; 6] = [PLAYGROUND, STORIES, LEARN, PUZZLES, COMPARE, WRITE];
 
 /// The pages that are only in the menu.

@@ -1,4 +1,4 @@
-//! The row above a story: the settings that it is about, and the way to all others.
+//! The toolbar above a story: the settings that it is about, and the button that opens all others.
 
 use app_logic::store::PanelTab;
 use text::tr;
@@ -8,12 +8,10 @@ use crate::app::chunks::{Late, LateView};
 use crate::app::context::AppContext;
 use crate::app::routing;
 
-/// The properties of the toolbar.
 #[derive(Properties)]
 pub struct Props {
-    /// The context.
     pub app: AppContext,
-    /// Whether it leads to all other settings. In a figure it does not.
+    /// Whether the toolbar has the button “More settings”. An embedded figure does not.
     pub has_more: bool,
 }
 

@@ -1,4 +1,4 @@
-//! The top of the page: the ways to the playground, the stories and everything else.
+//! The top bar: the logo, the site's navigation, and a menu with the other pages and commands.
 
 use text::address::Page;
 use text::language::{title, tr_in};
@@ -13,27 +13,25 @@ use crate::app::story_list;
 use crate::components::panels::activities::activities;
 use crate::components::panels::places::{self, Link};
 use crate::components::stage::caption::language_of;
-use crate::components::widgets::after_sliding::after_sliding;
+use crate::components::widgets::{after_sliding::after_sliding, toggle};
 use crate::platform;
 use crate::platform::listeners::use_listener;
 use app_logic::store::Overlay;
 
-/// The properties of the top of the page.
 #[derive(Properties)]
 pub struct Props {
-    /// The context.
     pub app: AppContext,
-    /// Whether the open run is below it, and no other page.
+    /// Whether the page below the bar shows the open run.
     pub shows_run: bool,
 }
 
 impl PartialEq for Props {
-    fn eq(&self, other: &Self) -> bool {
-        self.shows_run == other.shows_run && self.app.has_same_state(&other.app)
+    fn eq(&self, menu_link: &Self) -> bool {
+        self.shows_run == menu_link.shows_run && self.app.has_same_state(&menu_link.app)
     }
 }
 
-/// The name of the page, and the ways.
+/// The logo and the navigation.
 #[component]
 pub fn Topbar(props: &Props) -> Html {
     html! {
@@ -47,78 +45,74 @@ pub fn Topbar(props: &Props) -> Html {
                 </svg>
                 <span class="name">{ "Replicascope" }</span>
             </h1>
-            // A narrow window has no room for it beside the headline.
+            // A narrow window has no room for this switch beside the headline.
             if props.shows_run { { activities(&props.app) } }
-            { after_sliding(&props.app, |app| html! { <Ways {app}/> }) }
+            { after_sliding(&props.app, |app| html! { <Navigation {app}/> }) }
         </header>
     }
 }
 
-/// The six places, the language, Share, and a menu with the rest.
+/// The main links, the language menu, Share, and a menu with the rest.
 #[component]
-fn Ways(props: &AppProps) -> Html {
+fn Navigation(props: &AppProps) -> Html {
     let app = &props.app;
     let is_open = use_menu();
-    // When the list of stories is read, `web/js/page/offline.js` keeps the stories that the host has added to it.
+    // Fetching the list of stories makes `web/js/page/offline.js` cache the stories that the site's host has added to it.
     use_effect_with((), |()| {
         platform::read_file(&story_list::story_url("index"), Callback::noop());
     });
-    // This is read again for each drawing, because a link can change the theme too.
-    let dark = platform::is_dark();
-    let chosen = use_state(|| dark).setter();
+    // The theme is read at each render, because a link can change it too. The state only triggers a render.
+    let is_dark = platform::is_dark();
+    let theme_setter = use_state(|| is_dark).setter();
     let ontheme = Callback::from(move |_: MouseEvent| {
-        platform::set_dark(!dark);
-        chosen.set(!dark);
+        platform::set_dark(!is_dark);
+        theme_setter.set(!is_dark);
     });
-    let ontoggle = {
-        let is_open = is_open.clone();
-        Callback::from(move |_: MouseEvent| is_open.set(!*is_open))
-    };
-    let shows = |open: Overlay| app.callback(move |app| app.show_overlay(open));
+    let open_overlay = |overlay| app.callback(move |app| app.show_overlay(overlay));
     let pressed = |is_on: bool| if is_on { "true" } else { "false" };
-    let here = place_of(app);
-    let is_puzzle = here == Some(places::PUZZLES);
+    let current_link = current_place(app);
+    let is_puzzle = current_link == Some(places::PUZZLES);
     let label = |link: Link| tr_in("page of the site", link.label);
-    // On a phone, it is outside the menu.
+    // On a phone, the pinned link is outside the menu.
     let pinned = if is_one_file() {
         places::STORIES
     } else {
         places::LEARN
     };
-    let tab = |place: Link| {
-        let class = classes!("tab", (place == pinned).then_some("pinned"));
-        let current = (here == Some(place)).then_some("page");
-        let starts_afresh = place == places::PLAYGROUND && here == Some(place);
-        let href = match place {
-            places::PLAYGROUND if !starts_afresh => format!("#{}", routing::playground_url()),
-            _ => place.address.to_owned(),
+    let tab = |link: Link| {
+        let class = classes!("tab", (link == pinned).then_some("pinned"));
+        let current = (current_link == Some(link)).then_some("page");
+        let resets_playground = link == places::PLAYGROUND && current_link == Some(link);
+        let href = match link {
+            places::PLAYGROUND if !resets_playground => format!("#{}", routing::playground_url()),
+            _ => link.address.to_owned(),
         };
-        let onclick = match place {
-            _ if starts_afresh => Some(start_afresh(app)),
-            places::COMPARE if current.is_some() => Some(Callback::from(stay)),
+        let onclick = match link {
+            _ if resets_playground => Some(reset_playground(app)),
+            places::COMPARE if current.is_some() => Some(Callback::from(prevent_reload)),
             _ => None,
         };
         html! {
-            if place == places::STORIES && is_one_file() {
-                <button type="button" {class} aria-haspopup="dialog">{ label(place) }</button>
+            if link == places::STORIES && is_one_file() {
+                <button type="button" {class} aria-haspopup="dialog">{ label(link) }</button>
             } else {
-                <a {class} {href} {onclick} aria-current={current}>{ label(place) }</a>
+                <a {class} {href} {onclick} aria-current={current}>{ label(link) }</a>
             }
         }
     };
-    let other = |link: Link| html! { <a href={link.address}>{ label(link) }</a> };
+    let menu_link = |link: Link| html! { <a href={link.address}>{ label(link) }</a> };
     let store = app.store();
     let title = title(&store.scenario.title);
-    let is_there = |link: &Link| link.address.starts_with('#') || !is_one_file();
+    let is_available = |link: &Link| link.address.starts_with('#') || !is_one_file();
     html! {
         <nav class={classes!("ways", is_open.then_some("open"))} aria-label={tr!(context: "this web site", "Site")}>
-            if here == Some(places::STORIES) { <span class="story" lang={language_of(app, title)}>{ title }</span> }
+            if current_link == Some(places::STORIES) { <span class="story" lang={language_of(app, title)}>{ title }</span> }
             { tab(pinned) }
-            <button type="button" class="more-ways" aria-label={tr!("Menu")} aria-expanded={pressed(*is_open)} onclick={ontoggle}>{ "⋯" }</button>
+            <button type="button" class="more-ways" aria-label={tr!("Menu")} aria-expanded={pressed(*is_open)} onclick={toggle(&is_open)}>{ "⋯" }</button>
             <div class="listed">
-                <>{ for places::PLACES.into_iter().filter(|it| is_there(it) || *it == places::STORIES).map(tab) }</>
+                <>{ for places::PLACES.into_iter().filter(|link| is_available(link) || *link == places::STORIES).map(tab) }</>
                 <LanguageMenu app={app.clone()}/>
-                <button type="button" class="share-it" aria-haspopup="dialog" onclick={shows(Overlay::Share)}>{ tr!(context: "button", "Share") }</button>
+                <button type="button" class="share-it" aria-haspopup="dialog" onclick={open_overlay(Overlay::Share)}>{ tr!(context: "button", "Share") }</button>
                 <div class="other-ways">
                     if !is_puzzle {
                         <button type="button" aria-pressed={pressed(app.store().comparison.is_some())} onclick={app.callback(AppContext::toggle_comparing)}>{ tr!("Side by side") }</button>
@@ -126,24 +120,24 @@ fn Ways(props: &AppProps) -> Html {
                     if !app.is_choosing_second_run() && !is_puzzle {
                         <button type="button" class="to-lecture" onclick={app.callback(AppContext::toggle_lecture)}>{ tr!(context: "view for a projector", "Lecture") }</button>
                     }
-                    <>{ for places::OTHERS.into_iter().filter(is_there).map(other) }</>
-                    <button type="button" class="keys" aria-haspopup="dialog" onclick={shows(Overlay::Keys)}>{ tr!(context: "the help of the page", "Help") }</button>
-                    <button type="button" class="theme" aria-pressed={pressed(dark)} onclick={ontheme}>{ tr!(context: "colour theme", "Dark") }</button>
+                    <>{ for places::OTHERS.into_iter().filter(is_available).map(menu_link) }</>
+                    <button type="button" class="keys" aria-haspopup="dialog" onclick={open_overlay(Overlay::Keys)}>{ tr!(context: "the help of the page", "Help") }</button>
+                    <button type="button" class="theme" aria-pressed={pressed(is_dark)} onclick={ontheme}>{ tr!(context: "colour theme", "Dark") }</button>
                 </div>
             </div>
         </nav>
     }
 }
 
-/// The page that the link leads to is open, and loading it again would start its runs again.
-fn stay(event: MouseEvent) {
+/// Ignores a click on the link to the open page, because loading it again would restart its runs.
+fn prevent_reload(event: MouseEvent) {
     if !platform::opens_elsewhere(&event) {
         event.prevent_default();
     }
 }
 
-/// The link alone would do nothing if the address has not followed the visitor's changes yet.
-fn start_afresh(app: &AppContext) -> Callback<MouseEvent> {
+/// A click handler that resets the playground. The link alone would do nothing if the URL does not have the user's changes yet.
+fn reset_playground(app: &AppContext) -> Callback<MouseEvent> {
     let app = app.clone();
     Callback::from(move |event: MouseEvent| {
         if !platform::opens_elsewhere(&event) {
@@ -153,8 +147,8 @@ fn start_afresh(app: &AppContext) -> Callback<MouseEvent> {
     })
 }
 
-/// The place to which the open view belongs, if it belongs to one.
-fn place_of(app: &AppContext) -> Option<Link> {
+/// The main link to which the open view belongs, if any.
+fn current_place(app: &AppContext) -> Option<Link> {
     let store = app.store();
     Some(match platform::fragment().page() {
         Some(Page::Write) => places::WRITE,
@@ -166,10 +160,10 @@ fn place_of(app: &AppContext) -> Option<Link> {
     })
 }
 
-/// Whether this is the site in one file. It has no other pages, so `web/js/one-file/gallery.js` opens the gallery over this one.
+/// Whether this is the single-file build. It has no other pages, so `web/js/one-file/gallery.js` opens the gallery over this one.
 pub fn is_one_file() -> bool {
-    let marked = platform::document().and_then(|page| page.query_selector(".alone").ok()?);
-    marked.is_some()
+    let marker = platform::document().and_then(|page| page.query_selector(".alone").ok()?);
+    marker.is_some()
 }
 
 /// Whether the menu is open. Escape closes it, and so does any click except on its own button or on the language.

@@ -1,4 +1,6 @@
-//! **Try** and **Why** in live traffic. They are about what the headline says: the chosen promise, or a lost write.
+//! The buttons **Try** and **Why** in live traffic (the playground's continuous workload).
+//!
+//! Both refer to the problem that the headline names: a violation of the chosen promise, or a lost write.
 
 use app_logic::edit::playground::Click;
 use app_logic::store::PanelTab;
@@ -9,7 +11,7 @@ use run_index::READ_PROMISES;
 use text::tr;
 use yew::prelude::*;
 
-use super::offer::{offers_fixes, try_it};
+use super::offer::{offers_fixes, try_button};
 use crate::app::context::{AppContext, AppProps, RenderGroup, use_ticks};
 use crate::app::player::SLIDER_REST_MS;
 use crate::app::routing;
@@ -17,7 +19,7 @@ use crate::components::widgets::derived::use_deferred;
 
 /// What there is to fix.
 #[derive(Clone, Copy)]
-struct Subject {
+struct Problem {
     harm: Harm,
     /// The index of its violation, if the screen is about one.
     violation: Option<usize>,
@@ -30,25 +32,25 @@ pub fn TrafficOffer(props: &AppProps) -> Html {
     let store = app.store();
     // The buttons stay as they are while a slider moves or the rates are counted, so that nothing flickers.
     let last = use_mut_ref(|| (None, None));
-    let (last_subject, last_remedy) = last.take();
-    let subject = if !offers_fixes(&store) || app.is_exam || store.panel == Some(PanelTab::Fixes) {
+    let (last_problem, last_remedy) = last.take();
+    let problem = if !offers_fixes(&store) || app.is_exam || store.panel == Some(PanelTab::Fixes) {
         None
     } else if store.is_dragging() {
-        last_subject
+        last_problem
     } else {
-        subject(app, last_subject)
+        current_problem(app, last_problem)
     };
     let playground = store.playground().cloned();
-    let [harm, last_harm] = [subject, last_subject].map(|subject| Some(subject?.harm));
-    let remedy = use_deferred(app, harm, SLIDER_REST_MS, move |open, harm| {
-        open.with(|run, index| offer(playground.as_deref(), run, index, harm))
+    let [harm, last_harm] = [problem, last_problem].map(|problem| Some(problem?.harm));
+    let remedy = use_deferred(app, harm, SLIDER_REST_MS, move |open_run, harm| {
+        open_run.with(|run, index| offer(playground.as_deref(), run, index, harm))
     });
-    let remedy = remedy.or(last_remedy.filter(|_| harm == last_harm));
-    last.replace((subject, remedy.clone()));
-    let Some((Subject { violation, .. }, remedy)) = subject.zip(remedy) else {
+    let remedy = remedy.or(if harm == last_harm { last_remedy } else { None });
+    last.replace((problem, remedy.clone()));
+    let Some((Problem { violation, .. }, remedy)) = problem.zip(remedy) else {
         return html! { <div class="offer"></div> };
     };
-    let open = |tab| {
+    let open_tab = |tab| {
         app.run_callback(move |app, _| {
             app.click(Click::Why(violation));
             app.show_panel(Some(tab));
@@ -56,18 +58,18 @@ pub fn TrafficOffer(props: &AppProps) -> Html {
     };
     html! {
         <div class="offer">
-            if let Some(remedy) = &*remedy { { try_it(app, remedy, None) } }
+            if let Some(remedy) = &*remedy { { try_button(app, remedy, None) } }
             // An open panel has tabs for these.
             if !routing::is_embedded() && store.panel.is_none() {
-                if remedy.is_none() { <button type="button" onclick={open(PanelTab::Fixes)}>{ tr!("Look for a fix") }</button> }
-                <button type="button" onclick={open(PanelTab::Why)}>{ tr!("Why?") }</button>
+                if remedy.is_none() { <button type="button" onclick={open_tab(PanelTab::Fixes)}>{ tr!("Look for a fix") }</button> }
+                <button type="button" onclick={open_tab(PanelTab::Why)}>{ tr!("Why?") }</button>
             }
         </div>
     }
 }
 
-/// That of the highlighted violation, or else of the headline. It stays the `last` one while the rates are counted.
-fn subject(app: &AppContext, last: Option<Subject>) -> Option<Subject> {
+/// The problem of the highlighted violation, or else of the headline. It stays the `last` one while the rates are being measured.
+fn current_problem(app: &AppContext, last: Option<Problem>) -> Option<Problem> {
     let (store, highlighted) = (app.store(), app.highlighted_violation());
     let status = store.status()?;
     let rates = store.rates.complete_live(&status.settings);
@@ -90,6 +92,6 @@ fn subject(app: &AppContext, last: Option<Subject>) -> Option<Subject> {
             _ if READ_PROMISES.contains(&promise) => Harm::Violation(promise),
             _ => return None,
         };
-        Some(Subject { harm, violation })
+        Some(Problem { harm, violation })
     })
 }

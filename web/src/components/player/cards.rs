@@ -1,5 +1,5 @@
-//! The playground's cards, one for each promise. A card says how its promise stands, lights up during a violation, and shows one.
-//! In live traffic, the cards are also tabs that choose the picture.
+//! The playground's cards, one for each promise (consistency guarantee). A card shows whether its promise holds, lights up during
+//! a violation, and shows one when clicked. In live traffic, the cards are also tabs that choose the picture.
 
 use app_logic::edit::playground::Click;
 use app_logic::store::{Overlay, PageState};
@@ -17,14 +17,14 @@ use crate::app::context::{AppContext, TickProps, use_ticks};
 use crate::app::routing;
 use crate::platform;
 
-/// The cards at the cursor of a film.
-pub fn film_cards(app: &AppContext) -> Html {
-    let (cards, lit) = app.with_highlighted(|run, _, lit| {
+/// The cards of the playground's single payment, at the cursor.
+pub fn payment_cards(app: &AppContext) -> Html {
+    let (cards, highlighted) = app.with_highlighted(|run, _, violation| {
         let cards = payment::cards((!app.is_exam).then_some(run));
-        (cards, lit.map(|violation| violation.promise))
+        (cards, violation.map(|violation| violation.promise))
     });
     let view = |card: Card| {
-        let (promise, is_lit) = (card.promise, lit == Some(card.promise));
+        let (promise, is_lit) = (card.promise, highlighted == Some(card.promise));
         let onclick = app.callback(move |app| app.show_promise(promise));
         html! {
             <button type="button" class={class_of(&card, is_lit)} data-promise={promise.name()} title={tr(promise.meaning())} {onclick}>
@@ -40,7 +40,7 @@ pub fn film_cards(app: &AppContext) -> Html {
     }
 }
 
-/// The cards at the cursor of live traffic, and a live region that speaks each violation.
+/// The cards of live traffic at the cursor, and an ARIA live region that announces each violation.
 #[component]
 pub fn TrafficCards(props: &TickProps) -> Html {
     let app = &use_ticks(&props.app, props.group);
@@ -52,27 +52,29 @@ pub fn TrafficCards(props: &TickProps) -> Html {
     let Some(status) = store.live_traffic().and(store.status()) else {
         return Html::default();
     };
-    let (cards, news) = app.with(|run, index| {
-        let mut lit = harms_in_span(run, index);
-        lit.retain(|_| !app.is_exam);
-        let cards = live::cards(&status, &store.selection, run, &store.rates, &lit);
+    let (cards, announcements) = app.with(|run, index| {
+        let mut harms = harms_in_span(run, index);
+        if app.is_exam {
+            harms.clear();
+        }
+        let cards = live::cards(&status, &store.selection, run, &store.rates, &harms);
         let mut announcer = announcer.borrow_mut();
-        (cards, announcer.news(&store, (run, index), &lit).clone())
+        (cards, announcer.news(&store, (run, index), &harms).clone())
     });
-    let is_counting = store
+    let is_measuring = store
         .rates
         .live(&status.settings)
         .is_none_or(|rates| rates.runs < SEEDS);
     html! {
         <>
             if !is_compact(&store) && !cards.is_empty() {
-                <div class="cards" role="tablist" aria-label={tr!("Promises")} aria-busy={is_counting.to_string()} onkeydown={|event| _ = move_between_tabs(&event)}>
+                <div class="cards" role="tablist" aria-label={tr!("Promises")} aria-busy={is_measuring.to_string()} onkeydown={|event| _ = move_between_tabs(&event)}>
                     { for cards.into_iter().map(|card| tab(app, card)) }
                 </div>
             }
-            // Each violation has an element of its own, so that it is spoken even if the last one had the same words.
+            // Each violation has an element of its own, so that it is announced even if the last one had the same text.
             <div class="unseen" role="log">
-                for (violation, words) in news { <p key={violation}>{ words }</p> }
+                for (violation, text) in announcements { <p key={violation}>{ text }</p> }
             </div>
         </>
     }
@@ -91,7 +93,7 @@ pub fn is_compact(store: &PageState) -> bool {
 /// A card of live traffic. The chosen one offers a replay, and another one says who has just been harmed.
 fn tab(app: &AppContext, card: Card) -> Html {
     let (promise, is_chosen) = (card.promise, card.is_chosen);
-    let news = card.news.clone().filter(|_| !is_chosen);
+    let news = if is_chosen { None } else { card.news.clone() };
     let class = class_of(&card, card.news.is_some());
     let onclick = app.callback(move |app| app.click(Click::Card(promise)));
     html! {
@@ -113,7 +115,7 @@ pub fn move_between_tabs(event: &KeyboardEvent) -> Option<()> {
     );
     let next = match event.key().as_str() {
         "ArrowRight" => tab.next_element_sibling().or(list.first_element_child()),
-        "ArrowLeft" => (tab.previous_element_sibling()).or(list.last_element_child()),
+        "ArrowLeft" => tab.previous_element_sibling().or(list.last_element_child()),
         "Home" => list.first_element_child(),
         "End" => list.last_element_child(),
         _ => None,

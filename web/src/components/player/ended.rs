@@ -1,4 +1,4 @@
-//! How a run ended.
+//! The notice that says why a run has ended, and whether it kept its promises.
 
 use app_logic::texts::words::over;
 use text::tr;
@@ -9,12 +9,12 @@ use crate::app::context::AppContext;
 /// Why the run is over, and the verdict on its promises. For two runs, the verdict on each so far.
 pub fn ended(app: &AppContext) -> Html {
     let simulation = app.run();
-    let end = simulation.end_reason().map(over);
-    let first = app.with(|run, _| narration::verdict_words(run));
+    let reason = simulation.end_reason().map(over);
+    let first_verdict = app.with(|run, _| narration::verdict_words(run));
     match simulation.with_second_run(|run, _| narration::verdict_words(run)) {
-        None => html! { <span>{ end }{ " " }{ first }</span> },
-        Some(second) => {
-            html! { <span>{ end }<b>{ " " }{ tr!("First run:") }{ " " }</b>{ first }<b>{ " " }{ tr!("Second run:") }{ " " }</b>{ second }</span> }
+        None => html! { <span>{ reason }{ " " }{ first_verdict }</span> },
+        Some(second_verdict) => {
+            html! { <span>{ reason }<b>{ " " }{ tr!("First run:") }{ " " }</b>{ first_verdict }<b>{ " " }{ tr!("Second run:") }{ " " }</b>{ second_verdict }</span> }
         }
     }
 }

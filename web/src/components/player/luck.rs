@@ -1,4 +1,4 @@
-//! Finds out whether a visitor's change has helped only by luck. The end of the story then says so.
+//! Checks whether the user's change has removed a violation only by luck, by trying other seeds. The end of the story then says so.
 
 use app_logic::searches::fixes::{Job, WorkProgress};
 use replication::fixes::Attempt;
@@ -7,9 +7,9 @@ use yew::prelude::*;
 use crate::app::context::AppProps;
 use crate::workers::fixes::use_runner;
 
-/// Runs the changed story under other seeds. It draws nothing.
+/// Runs the changed story under other seeds in a worker. Renders nothing.
 #[component]
-pub fn Luck(props: &AppProps) -> Html {
+pub fn LuckCheck(props: &AppProps) -> Html {
     let (app, runner) = (props.app.clone(), use_runner());
     let update = app.run_callback(move |app, ()| {
         let (store, run) = (app.store(), app.run());
@@ -18,17 +18,18 @@ pub fn Luck(props: &AppProps) -> Html {
         if !run.cached().needs_luck_check() {
             return;
         }
-        let found = runner.look(|job: &Job<Attempt>| {
+        let job_state = runner.look(|job: &Job<Attempt>| {
             let is_done = job.progress() == WorkProgress::Done;
-            let is_it = job.is_about(scenario, store.seed);
-            is_it.then(|| is_done.then(|| job.work().sample().clone()))
+            let is_for_this_run = job.is_about(scenario, store.seed);
+            is_for_this_run.then(|| is_done.then(|| job.work().sample().clone()))
         });
-        match found.flatten() {
-            Some(Some(others)) => {
-                run.cached_mut().set_luck_check_results(others);
+        // `None` if no job exists for this run, and `Some(None)` while it is running.
+        match job_state.flatten() {
+            Some(Some(results)) => {
+                run.cached_mut().set_luck_check_results(results);
                 app.player().refresh();
             }
-            // A visitor who drags a slider makes many runs that nobody watches.
+            // Only a run that is being watched is checked. Dragging a slider makes many that are not.
             None if store.playback.is_playing() || run.end_reason().is_some() => {
                 let attempt = run.cached().luck_check_job(scenario);
                 runner.start(Job::new(scenario, store.seed, attempt));

@@ -1,4 +1,4 @@
-//! Says that a long run is still being made, and lets the visitor stop that.
+//! Shows the progress of a long run that is still being simulated, with a button that stops the simulation.
 
 use gloo_timers::callback::Interval;
 use text::tr;
@@ -6,33 +6,33 @@ use yew::prelude::*;
 
 use crate::app::context::{AppContext, AppProps};
 
-/// Most runs are made before this many milliseconds are over. Then nobody has to read anything.
-const LOOK_MS: u32 = 500;
+/// How often the progress is read. Most runs are complete before the first poll, and show no notice.
+const POLL_MS: u32 = 500;
 
-/// How much of the run is made, until all of it is.
+/// The percentage of the run that has been simulated. Renders nothing once it is complete.
 #[component]
-pub fn Making(props: &AppProps) -> Html {
+pub fn LookAheadProgress(props: &AppProps) -> Html {
     let app = &props.app;
-    let made = use_state_eq(|| None::<u64>);
-    let is_making = app.player().simulation_progress().is_some();
+    let progress = use_state_eq(|| None::<u64>);
+    let is_simulating = app.player().simulation_progress().is_some();
     {
-        let (player, made) = (app.player().clone(), made.setter());
-        use_effect_with(is_making, move |is_making| {
-            made.set(None);
-            let look = move || made.set(player.simulation_progress());
-            let looks = is_making.then(|| Interval::new(LOOK_MS, look));
-            move || drop(looks)
+        let (player, progress) = (app.player().clone(), progress.setter());
+        use_effect_with(is_simulating, move |is_simulating| {
+            progress.set(None);
+            let poll = move || progress.set(player.simulation_progress());
+            let timer = is_simulating.then(|| Interval::new(POLL_MS, poll));
+            move || drop(timer)
         });
     }
     let stop = {
-        let made = made.setter();
+        let progress = progress.setter();
         app.callback(move |app: &AppContext| {
             app.player().cancel_look_ahead();
-            made.set(None);
+            progress.set(None);
         })
     };
     html! {
-        if let Some(percent) = made.filter(|_| is_making) {
+        if is_simulating && let Some(percent) = *progress {
             <span class="making">
                 <span role="status">{ tr!("Running…") }</span>{ format!(" {percent} % ") }
                 <button type="button" class="link" onclick={stop}>{ tr!(context: "button", "Stop") }</button>

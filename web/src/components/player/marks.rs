@@ -1,7 +1,6 @@
-//! Draws the marks on the time line, which [`playback::marks`] names.
+//! Draws the marks on the timeline, such as violations and faults. [`playback::marks`] decides which there are.
 //!
-//! A click goes to the moment of a mark. With the keyboard, visitors go from event to event, or from one broken promise
-//! to the next.
+//! A click on a mark seeks to its time. Keyboard users step from event to event, or from violation to violation, instead.
 
 use playback::marks::{self, Mark, MarkShape};
 use replication::primitives::time::SimTime;
@@ -12,42 +11,45 @@ use crate::app::context::AppContext;
 use crate::paint::svg_number;
 use app_logic::store::PanelTab;
 
-/// The least distance between two marks of violations, in pixels.
-const APART: f64 = 13.0;
+/// The least distance between the marks of two violations of one run.
+const VIOLATION_GAP_MIN_PX: f64 = 13.0;
 
-/// The marks of a context's run, and of the one beside it. The strip's margins only have room for the important ones.
+/// The marks of the open run, and of the second run of a comparison. Outside the strip's window, there is only room for
+/// violations and divergences.
 pub fn marks(app: &AppContext, strip: &Strip) -> Html {
-    let mut marks = marks::marks(&app.run(), app.store().branches.forks(), shows_all(app));
+    let shows_all = shows_all_violations(app);
+    let mut marks = marks::marks(&app.run(), app.store().branches.forks(), shows_all);
     marks.retain(|mark| !app.is_exam || mark.shape != MarkShape::Violation);
-    let mut last = (f64::MIN, false);
+    let (mut last_violation_x, mut last_was_second_run) = (f64::MIN, false);
     let drawn = app.run().with_pacing(|pacing| {
-        let drawn = marks.iter().filter_map(|each| {
-            let x = strip.scale.x(pacing, SimTime(each.at_us));
+        let drawn = marks.iter().filter_map(|mark| {
+            let x = strip.scale.x(pacing, SimTime(mark.at_us));
             let is_in_window = (strip.left..=strip.right).contains(&x);
-            match each.shape {
-                MarkShape::Violation
-                    if (x - last.0).abs() < APART && last.1 == each.is_second_run =>
-                {
-                    return None;
+            match mark.shape {
+                MarkShape::Violation => {
+                    let is_crowded = (x - last_violation_x).abs() < VIOLATION_GAP_MIN_PX;
+                    if is_crowded && last_was_second_run == mark.is_second_run {
+                        return None;
+                    }
+                    (last_violation_x, last_was_second_run) = (x, mark.is_second_run);
                 }
-                MarkShape::Violation => last = (x, each.is_second_run),
                 MarkShape::Divergence => {}
                 _ if !is_in_window => return None,
                 _ => {}
             }
-            Some(mark(each, x, app))
+            Some(mark_view(mark, x, app))
         });
         drawn.collect::<Html>()
     });
     html! { <svg class="marks">{ drawn }</svg> }
 }
 
-/// Whether broken promises that the story is not about are shown too.
-pub fn shows_all(app: &AppContext) -> bool {
+/// Whether violations of promises that the story is not about are shown too.
+pub fn shows_all_violations(app: &AppContext) -> bool {
     app.store().panel == Some(PanelTab::Why)
 }
 
-fn mark(mark: &Mark, x: f64, app: &AppContext) -> Html {
+fn mark_view(mark: &Mark, x: f64, app: &AppContext) -> Html {
     let (class, d) = mark.shape.class_and_path();
     let at = SimTime(mark.at_us);
     html! {

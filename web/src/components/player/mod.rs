@@ -1,4 +1,4 @@
-//! The player, for one run or for two side by side: the main button, the time line, and more tools on request.
+//! The player's controls, for one run or for two side by side: the play button, the timeline, and more tools on request.
 
 pub mod cards;
 pub mod ended;
@@ -27,47 +27,40 @@ use crate::components::widgets::per_tick::per_tick;
 use crate::platform;
 use timeline::Timeline;
 
-/// The number of places on the scrubber.
-const PLACES: u64 = 2000;
+const SCRUBBER_STEPS: u64 = 2000;
 
-const PLAY: &str = "M2 0.5L13 7L2 13.5z";
-const PAUSE: &str = "M2 1h3.6v12H2zM8.4 1H12v12H8.4z";
-const AGAIN: &str = "M7 1a6 6 0 1 0 6 6h-2.2A3.8 3.8 0 1 1 7 3.2V6l4.4-3.6L7-1z";
+const PLAY_ICON: &str = "M2 0.5L13 7L2 13.5z";
+const PAUSE_ICON: &str = "M2 1h3.6v12H2zM8.4 1H12v12H8.4z";
+const REPLAY_ICON: &str = "M7 1a6 6 0 1 0 6 6h-2.2A3.8 3.8 0 1 1 7 3.2V6l4.4-3.6L7-1z";
 
-/// The player of a context.
+/// The transport bar: the play button, the timeline with its scrubber, the clock, and the playground's cards.
 pub fn transport(app: &AppContext) -> Html {
     let store = app.store();
     let simulation = &app.run();
     let (now, length_us) = (simulation.now(), simulation.length_us());
-    // What a film has before its payment only sets the balance.
-    let first_us = simulation.episode().map_or(0, |_| app.start_time().0);
-    let span_us = length_us.saturating_sub(first_us);
-    // The keys move in equal steps of model time, which is what a screen reader says.
-    let place_us = span_us.div_ceil(PLACES).max(1);
+    // In the playground's payment, the scrubber skips the warm-up, which only sets the balance.
+    let start_us = simulation.episode().map_or(0, |_| app.start_time().0);
+    let span_us = length_us.saturating_sub(start_us);
+    // The keys move in equal steps of simulated time, which is what a screen reader announces.
+    let step_us = span_us.div_ceil(SCRUBBER_STEPS).max(1);
     let on_scrub = {
         let app = app.clone();
         Callback::from(move |event: InputEvent| {
-            if let Some(place) = platform::changed::<u64>(&event) {
-                app.seek(SimTime(first_us + place * place_us));
+            if let Some(step) = platform::changed::<u64>(&event) {
+                app.seek(SimTime(start_us + step * step_us));
             }
         })
     };
     let is_at_result = store.is_playground() && !store.can_pause() && is_at_result(simulation);
-    let (play, picture) = match (
-        store.can_pause(),
-        store.playback.stop_reason(),
-        simulation.end_reason().is_some(),
-    ) {
-        (true, _, _) => (tr!(context: "button of the player", "Pause"), PAUSE),
-        _ if is_at_result => (tr!("Play again"), PLAY),
-        (false, _, true) => (tr!("Play again"), AGAIN),
-        (false, Some(StopReason::Violation | StopReason::Result), _) => {
-            (tr!(context: "button of the player", "Go on"), PLAY)
+    let (label, icon) = match store.playback.stop_reason() {
+        _ if store.can_pause() => (tr!(context: "button of the player", "Pause"), PAUSE_ICON),
+        _ if is_at_result => (tr!("Play again"), PLAY_ICON),
+        _ if simulation.end_reason().is_some() => (tr!("Play again"), REPLAY_ICON),
+        Some(StopReason::Violation | StopReason::Result) => {
+            (tr!(context: "button of the player", "Go on"), PLAY_ICON)
         }
-        (false, Some(StopReason::Narration), _) => {
-            (tr!(context: "button of the player", "Next"), PLAY)
-        }
-        _ => (tr!(context: "button of the player", "Play"), PLAY),
+        Some(StopReason::Narration) => (tr!(context: "button of the player", "Next"), PLAY_ICON),
+        _ => (tr!(context: "button of the player", "Play"), PLAY_ICON),
     };
     let is_traffic = has_cards(app) && store.live_traffic().is_some();
     let class = classes!(
@@ -79,9 +72,9 @@ pub fn transport(app: &AppContext) -> Html {
     );
     html! {
         <div {class} role="group" aria-label={tr!(context: "the controls that play a run", "Player")}>
-            <button type="button" class="primary play" title={store.is_playground().then_some(play)} onclick={app.callback(AppContext::toggle_playback)}>
-                <svg width="14" height="14" viewBox="0 0 14 14" aria-hidden="true"><path d={picture} fill="currentColor"/></svg>
-                <span>{ play }</span>
+            <button type="button" class="primary play" title={store.is_playground().then_some(label)} onclick={app.callback(AppContext::toggle_playback)}>
+                <svg width="14" height="14" viewBox="0 0 14 14" aria-hidden="true"><path d={icon} fill="currentColor"/></svg>
+                <span>{ label }</span>
             </button>
             <div class="scrub">
                 if !is_traffic { { after_sliding(app, |app| html! { <Timeline {app}/> }) } }
@@ -89,9 +82,9 @@ pub fn transport(app: &AppContext) -> Html {
                     type="range"
                     aria-label={tr!("Moment of the run")}
                     min="0"
-                    max={span_us.div_ceil(place_us).to_string()}
+                    max={span_us.div_ceil(step_us).to_string()}
                     step="1"
-                    value={(now.0.saturating_sub(first_us) / place_us).to_string()}
+                    value={(now.0.saturating_sub(start_us) / step_us).to_string()}
                     aria-valuetext={timestamp(now.0)}
                     oninput={on_scrub}
                 />
@@ -101,13 +94,13 @@ pub fn transport(app: &AppContext) -> Html {
             if is_traffic {
                 <Late app={app.clone()} view={LateView::Cards}/>
             } else if has_cards(app) {
-                { per_tick(app, RenderGroup::Caption, cards::film_cards) }
+                { per_tick(app, RenderGroup::Caption, cards::payment_cards) }
             }
         </div>
     }
 }
 
-/// Whether the player has the playground's cards. Those of a film lead to other settings, which a figure with only some controls
+/// Whether the player shows the playground's cards. Those of the payment change settings, which a figure with only some controls
 /// could not undo.
 pub fn has_cards(app: &AppContext) -> bool {
     let store = app.store();
@@ -116,13 +109,13 @@ pub fn has_cards(app: &AppContext) -> bool {
         && (store.live_traffic().is_some() || store.selection.controls.is_none())
 }
 
-/// Whether the tools are always in sight. Visitors who compare two runs need them all the time.
+/// Whether the tools are always visible. Users who compare two runs need them all the time.
 fn shows_tools(app: &AppContext) -> bool {
     app.store().comparison.is_some() && !routing::is_embedded()
 }
 
-/// The value of `aria-disabled` for a button that does nothing now. The button is not really disabled: if the visitor
+/// The value of `aria-disabled` for a button that does nothing now. The button is not really disabled: if the user
 /// has just pressed it, that would take away the focus.
-pub fn idle(is_idle: bool) -> &'static str {
-    if is_idle { "true" } else { "false" }
+pub fn aria_disabled(is_disabled: bool) -> &'static str {
+    if is_disabled { "true" } else { "false" }
 }

@@ -1,4 +1,4 @@
-//! The question that a card asks if its promise can't break in the chosen mode.
+//! The dialog that offers a weaker replication mode, after a click on the card of a promise that can't break in the chosen one.
 
 use app_logic::edit::playground::Click;
 use playground::Setup;
@@ -11,10 +11,8 @@ use yew::prelude::*;
 use crate::app::context::AppContext;
 use crate::platform;
 
-/// The properties of the question.
 #[derive(PartialEq, Properties)]
 pub struct Props {
-    /// The context.
     pub app: AppContext,
     /// The promise of the card.
     pub promise: Promise,
@@ -25,20 +23,20 @@ pub struct Props {
 pub fn ModeQuestion(props: &Props) -> Html {
     let (app, promise) = (&props.app, props.promise);
     use_effect_with((), |()| platform::focus_on(".mode-question button"));
-    let to_card =
+    let focus_card =
         move || platform::focus_on(&format!(".promise-card[data-promise={}]", promise.name()));
     let switch = app.callback(move |app| {
-        to_card();
+        focus_card();
         app.click(Click::ShowViolation(promise, WEAKEST));
     });
     let stay = app.callback(move |app| {
-        to_card();
+        focus_card();
         app.close_overlay();
     });
-    // The page closes it then.
+    // On Escape, the page closes the dialog. This only restores the focus.
     let onkeydown = Callback::from(move |event: KeyboardEvent| {
         if event.key() == "Escape" {
-            to_card();
+            focus_card();
         }
     });
     let store = app.store();

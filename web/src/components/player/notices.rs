@@ -1,4 +1,4 @@
-//! The notices of the player: why the run has stopped, and what the visitor can do next.
+//! The notices of the player: why the run has stopped, and what the user can do next.
 
 use text::tr;
 use yew::prelude::*;
@@ -7,16 +7,16 @@ use crate::app::context::AppContext;
 use crate::app::progress::{self, NextStoryLink};
 use crate::app::routing;
 use crate::components::player::ended::ended;
-use crate::components::player::making::Making;
+use crate::components::player::making::LookAheadProgress;
 use crate::components::player::tools::{offers_undo, undo};
 use app_logic::store::StopReason;
 
-/// The notices that hold at the cursor. Usually there are none.
+/// The notices that apply at the cursor. Usually there are none.
 pub fn notices(app: &AppContext) -> Html {
     let store = app.store();
     html! {
         <div class="notice-row">
-            <Making app={app.clone()}/>
+            <LookAheadProgress app={app.clone()}/>
             { status(app) }
             if let Some(notice) = store.notice.text() { <span class="notice-words">{ notice }</span> }
             if offers_undo(&store) {
@@ -35,9 +35,9 @@ fn status(app: &AppContext) -> Html {
         return html! { <strong class="paused-note">{ tr!("Paused: a promise was broken.") }</strong> };
     }
     // The narration already says how the story ended.
-    let is_said =
+    let is_narrated =
         app.with(|run, index| !index.captions.is_empty() || narration::is_narrated(run, index));
-    if simulation.end_reason().is_some() && !is_said {
+    if simulation.end_reason().is_some() && !is_narrated {
         ended(app)
     } else {
         Html::default()

@@ -1,4 +1,4 @@
-//! The time line: the strip with the operations around the cursor, marks, and the cursor.
+//! The timeline: a [`Strip`] with a lane of bars for the clients' operations around the cursor, and marks for events.
 //!
 //! A click or a drag moves the cursor. For the keyboard and for screen readers, a slider lies over it.
 
@@ -12,36 +12,38 @@ use scene::timeline::{Marker, Strip, StripBar, StripLane, StripSource};
 use web_sys::HtmlElement;
 use yew::prelude::*;
 
-use super::marks::{marks, shows_all};
+use super::marks::{marks, shows_all_violations};
 use crate::app::context::{AppContext, AppProps};
 use crate::paint::svg_number;
 use crate::platform;
 use crate::platform::observers::use_size;
 
-/// The time line of a context's run, and of the one beside it.
+/// The timeline of the open run, and of the second run of a comparison.
 #[component]
 pub fn Timeline(props: &AppProps) -> Html {
     let app = &props.app;
     let area = use_node_ref();
     let size = use_size(&area, |_| ());
-    let kept = use_mut_ref(KeptStrip::default);
+    let cache = use_mut_ref(StripCache::default);
     let is_dragged = use_state_eq(|| false);
-    kept.borrow_mut().is_dragged = *is_dragged;
+    cache.borrow_mut().is_dragged = *is_dragged;
     let now = app.run().now();
-    let strip = kept.borrow_mut().at(StripBasis::of(app, size), now);
+    let strip = cache.borrow_mut().strip_at(StripInputs::of(app, size), now);
     let class = classes!(
         "strip",
         strip.is_before_and_after.then_some("before-and-after")
     );
     let on_pointer = |is_press: bool| {
-        let (app, area, kept) = (app.clone(), area.clone(), kept.clone());
+        let (app, area, cache) = (app.clone(), area.clone(), cache.clone());
         let is_dragged = is_dragged.setter();
         Callback::from(move |event: PointerEvent| {
             let area = area.cast::<HtmlElement>();
-            if let Some(x) = area.and_then(|area| dragged_to(&area, &event, is_press)) {
+            if let Some(x) = area.and_then(|area| drag_x(&area, &event, is_press)) {
                 is_dragged.set(true);
-                let strip = kept.borrow().strip.clone();
-                let at = app.run().with_pacing(|it| strip.scale.moment(it, x));
+                let strip = cache.borrow().strip.clone();
+                let at = app
+                    .run()
+                    .with_pacing(|pacing| strip.scale.moment(pacing, x));
                 app.seek(at);
             }
         })
@@ -50,8 +52,8 @@ pub fn Timeline(props: &AppProps) -> Html {
         let is_dragged = is_dragged.setter();
         Callback::from(move |_: PointerEvent| is_dragged.set(false))
     };
-    let place = app.run().with_pacing(|it| strip.scale.x(it, now));
-    let (x, future) = (svg_number(place), place.max(strip.left));
+    let cursor_x = app.run().with_pacing(|pacing| strip.scale.x(pacing, now));
+    let (x, future_x) = (svg_number(cursor_x), cursor_x.max(strip.left));
     html! {
         <div {class}
             aria-hidden="true"
@@ -65,18 +67,18 @@ pub fn Timeline(props: &AppProps) -> Html {
             <svg class="playhead"><line x1={x.clone()} x2={x.clone()} y1="8" y2="100%"/></svg>
             <Tracks app={app.clone()} {strip}/>
             <svg class="playhead">
-                <rect x={svg_number(future)} width={svg_number((size.0 - future).max(0.0))} height="100%"/>
+                <rect x={svg_number(future_x)} width={svg_number((size.0 - future_x).max(0.0))} height="100%"/>
                 <circle cx={x} cy="100%" r="5"/>
             </svg>
         </div>
     }
 }
 
-/// Where the pointer is on the strip, from a press until it is released.
-fn dragged_to(area: &HtmlElement, event: &PointerEvent, is_press: bool) -> Option<f64> {
+/// The pointer's x on the strip, from a press until it is released. A press captures the pointer.
+fn drag_x(area: &HtmlElement, event: &PointerEvent, is_press: bool) -> Option<f64> {
     let pointer = event.pointer_id();
     if is_press {
-        // A mark leads to its exact moment by itself.
+        // A mark has its own click handler, which seeks to its exact time.
         if event.button() != 0 || platform::around(event, ".marks g").is_some() {
             return None;
         }
@@ -88,82 +90,73 @@ fn dragged_to(area: &HtmlElement, event: &PointerEvent, is_press: bool) -> Optio
 }
 
 /// Everything but the cursor that a strip depends on.
-struct StripBasis {
+struct StripInputs {
     app: AppContext,
     size: (f64, f64),
-    /// They are new objects whenever a run is replaced, or more of it is known.
+    /// Compared by pointer: a run's markers are reallocated whenever it is replaced, or simulated further.
     markers: Vec<Rc<[Marker]>>,
-    /// Whether the cursor is in a replay that is compared with the run before a change.
-    compares: bool,
+    /// Whether the strip compares the current episode (a write and its reads) with the run from before a change of settings.
+    shows_before_and_after: bool,
 }
 
-impl StripBasis {
+impl StripInputs {
     fn of(app: &AppContext, size: (f64, f64)) -> Self {
-        let episode = app.run().episode().filter(|_| {
-            app.run()
-                .baseline()
-                .is_some_and(|baseline| baseline.labels.is_some())
-        });
-        StripBasis {
+        let run = app.run();
+        let has_labels = run
+            .baseline()
+            .is_some_and(|baseline| baseline.labels.is_some());
+        let is_in_brief_episode = run
+            .episode()
+            .is_some_and(|episode| episode.contains(run.now()) && episode.is_brief());
+        StripInputs {
             app: app.clone(),
             size,
-            markers: app.run().markers(),
-            compares: episode
-                .is_some_and(|episode| episode.contains(app.run().now()) && episode.is_brief()),
+            markers: run.markers(),
+            shows_before_and_after: has_labels && is_in_brief_episode,
         }
     }
 
-    fn is_like(&self, other: &Self) -> bool {
+    fn is_same(&self, other: &Self) -> bool {
         let mut markers = self.markers.iter().zip(&other.markers);
         self.app.has_same_state(&other.app)
             && (self.size, self.markers.len()) == (other.size, other.markers.len())
-            && self.compares == other.compares
-            && markers.all(|(one, other)| Rc::ptr_eq(one, other))
+            && self.shows_before_and_after == other.shows_before_and_after
+            && markers.all(|(a, b)| Rc::ptr_eq(a, b))
     }
 
     fn strip(&self, cursor: SimTime) -> Rc<Strip> {
         let (app, simulation) = (&self.app, &self.app.run());
         let end = SimTime(simulation.length_us());
         let is_shown = |run: &dyn Run, violation: &Violation| {
-            !app.is_exam && (shows_all(app) || run_index::is_relevant(run, violation.promise))
+            !app.is_exam
+                && (shows_all_violations(app) || run_index::is_relevant(run, violation.promise))
         };
         let strip = simulation.with_pacing(|pacing| {
             let cached = simulation.cached();
-            let own = (cached.run.as_ref(), &cached.index);
+            let open_run = (cached.run.as_ref(), &cached.index);
             let source = StripSource {
-                runs: &[own],
+                runs: &[open_run],
                 pacing,
                 end,
                 is_shown: &is_shown,
             };
             let before_and_after = || {
-                let (episode, baseline) = (
-                    cached.episode.filter(|_| self.compares)?,
-                    simulation.baseline()?,
-                );
+                if !self.shows_before_and_after {
+                    return None;
+                }
+                let (episode, baseline) = (cached.episode?, simulation.baseline()?);
                 let earlier = baseline.cached.borrow();
-                let runs = &[own, (earlier.run.as_ref(), &earlier.index)];
+                let runs = &[open_run, (earlier.run.as_ref(), &earlier.index)];
                 let ops = [episode.write, episode.last_read?];
-                Strip::before_and_after(
-                    &StripSource { runs, ..source },
-                    ops,
-                    baseline
-                        .labels
-                        .map(|labels| [labels.current, labels.baseline])?,
-                    cursor,
-                    self.size,
-                )
+                let labels = baseline.labels?;
+                let labels = [labels.current, labels.baseline];
+                let source = StripSource { runs, ..source };
+                Strip::before_and_after(&source, ops, labels, cursor, self.size)
             };
             let side_by_side = || {
-                simulation.with_second_run(|other, index| {
-                    Strip::around(
-                        &StripSource {
-                            runs: &[own, (other, index)],
-                            ..source
-                        },
-                        cursor,
-                        self.size,
-                    )
+                simulation.with_second_run(|second_run, index| {
+                    let runs = &[open_run, (second_run, index)];
+                    Strip::around(&StripSource { runs, ..source }, cursor, self.size)
                 })
             };
             before_and_after()
@@ -176,28 +169,30 @@ impl StripBasis {
 
 /// The strip that is shown, and what it was made from.
 #[derive(Default)]
-struct KeptStrip {
+struct StripCache {
     strip: Rc<Strip>,
-    basis: Option<StripBasis>,
-    /// The moment that it was made around.
-    around: SimTime,
-    /// Whether a pointer holds the cursor. Then the window must not move under it.
+    inputs: Option<StripInputs>,
+    /// The time that the strip was laid out around.
+    centre: SimTime,
+    /// Whether the cursor is being dragged. Then the window must not move under the pointer.
     is_dragged: bool,
 }
 
-impl KeptStrip {
+impl StripCache {
     /// The strip for a cursor. Its window moves only when the cursor has left it.
-    fn at(&mut self, mut basis: StripBasis, cursor: SimTime) -> Rc<Strip> {
-        if let Some(old) = self.basis.as_ref().filter(|_| self.is_dragged) {
-            basis.compares = old.compares;
+    fn strip_at(&mut self, mut inputs: StripInputs, cursor: SimTime) -> Rc<Strip> {
+        if self.is_dragged
+            && let Some(old) = &self.inputs
+        {
+            inputs.shows_before_and_after = old.shows_before_and_after;
         }
-        if !self.basis.as_ref().is_some_and(|old| old.is_like(&basis)) {
-            self.strip = basis.strip(self.around);
+        if !self.inputs.as_ref().is_some_and(|old| old.is_same(&inputs)) {
+            self.strip = inputs.strip(self.centre);
         }
         if !self.is_dragged && !self.strip.holds(cursor) {
-            (self.strip, self.around) = (basis.strip(cursor), cursor);
+            (self.strip, self.centre) = (inputs.strip(cursor), cursor);
         }
-        self.basis = Some(basis);
+        self.inputs = Some(inputs);
         self.strip.clone()
     }
 }
@@ -221,13 +216,13 @@ fn Tracks(props: &TracksProps) -> Html {
     let strip = &props.strip;
     html! {
         <>
-            <div class="tracks">{ for strip.lanes.iter().map(|each| lane(each, strip)) }</div>
+            <div class="tracks">{ for strip.lanes.iter().map(|lane| lane_view(lane, strip)) }</div>
             if !strip.is_before_and_after { { marks(&props.app, strip) } }
         </>
     }
 }
 
-fn lane(lane: &StripLane, strip: &Strip) -> Html {
+fn lane_view(lane: &StripLane, strip: &Strip) -> Html {
     let (left, right) = (svg_number(strip.left), svg_number(strip.right));
     html! {
         <svg class="track">

@@ -1,4 +1,4 @@
-//! The player's other controls: the switch between stage and diagram, and a button that opens speed and steps.
+//! The player's secondary controls: the switch between stage and diagram, Undo, and a popup with the speed and the step buttons.
 
 use app_logic::store::Intent;
 use playback::speed::Speed;
@@ -8,16 +8,16 @@ use text::tr;
 use web_sys::Element;
 use yew::prelude::*;
 
-use super::{idle, shows_tools};
+use super::{aria_disabled, shows_tools};
 use crate::app::auto_resume::auto_resume_checkbox;
 use crate::app::context::{AppContext, AppProps};
 use crate::app::routing;
 use crate::components::sidebar::has_links;
-use crate::components::widgets::after_sliding::after_sliding;
+use crate::components::widgets::{after_sliding::after_sliding, toggle};
 use crate::platform;
 use app_logic::store::{PageState, PanelTab, RunPicture};
 
-/// Everything in the player but the main button and the time line.
+/// Everything in the player but the main button and the timeline.
 pub fn player_tools(app: &AppContext) -> Html {
     after_sliding(app, |app| html! { <PlayerTools {app}/> })
 }
@@ -29,17 +29,13 @@ fn PlayerTools(props: &AppProps) -> Html {
     let is_open = use_state_eq(|| false);
     let opener = use_node_ref();
     let is_single = store.comparison.is_none();
-    let is_link = has_links(&store);
+    let is_in_sidebar = has_links(&store);
     let close = {
         let (is_open, opener) = (is_open.clone(), opener.clone());
         Callback::from(move |()| {
             is_open.set(false);
             platform::focus(opener.cast::<Element>());
         })
-    };
-    let toggle = {
-        let is_open = is_open.clone();
-        Callback::from(move |_: MouseEvent| is_open.set(!*is_open))
     };
     let onkeydown = {
         let (is_open, close) = (*is_open, close.clone());
@@ -58,23 +54,23 @@ fn PlayerTools(props: &AppProps) -> Html {
                     type="button"
                     class="to-tools"
                     ref={opener}
-                    aria-label={(!is_link).then(|| tr!("{speed}: speed and steps"))}
+                    aria-label={(!is_in_sidebar).then(|| tr!("{speed}: speed and steps"))}
                     title={tr!("Speed and steps")}
                     aria-expanded={is_open.to_string()}
-                    onclick={toggle}
+                    onclick={toggle(&is_open)}
                     onkeydown={onkeydown.clone()}
-                >if is_link { { tr!("Speed") }{ " " } }{ speed }</button>
+                >if is_in_sidebar { { tr!("Speed") }{ " " } }{ speed }</button>
             }
             if shows_tools(app) || *is_open {
                 <div class="player-tools" {onkeydown}>
-                    // A player with one row has no room for it beside the time line.
-                    if is_single && !is_link { { switch(app, close) } }
-                    { steps(app) }
+                    // A player with one row has no room for this switch beside the timeline.
+                    if is_single && !is_in_sidebar { { picture_switch(app, close) } }
+                    { step_buttons(app) }
                     { speed_slider(app) }
                     if is_single && !routing::is_embedded() && app.with(|run, index| narration::is_narrated(run, index)) { { auto_resume_checkbox(app) } }
                 </div>
             }
-            if is_single && !store.is_playground() { { switch(app, Callback::noop()) } }
+            if is_single && !store.is_playground() { { picture_switch(app, Callback::noop()) } }
             // On a phone, the notice that has this button is far below the picture.
             if offers_undo(&store) {
                 <button type="button" class="undo" aria-label={tr!("Undo your last change")} onclick={undo(app)}>{ tr!(context: "button", "Undo") }</button>
@@ -102,15 +98,15 @@ pub fn undo(app: &AppContext) -> Callback<MouseEvent> {
     })
 }
 
-/// The switch between stage and diagram. It calls `then` after each choice.
-fn switch(app: &AppContext, then: Callback<()>) -> Html {
-    let side = |subject: RunPicture, name: &'static str| {
-        let then = then.clone();
+/// The switch between stage and diagram. It calls `on_chosen` after each choice.
+fn picture_switch(app: &AppContext, on_chosen: Callback<()>) -> Html {
+    let option = |picture: RunPicture, name: &'static str| {
+        let on_chosen = on_chosen.clone();
         let onclick = app.callback(move |app| {
-            app.dispatch(Intent::ShowPicture(subject));
-            then.emit(());
+            app.dispatch(Intent::ShowPicture(picture));
+            on_chosen.emit(());
         });
-        let is_chosen = app.store().picture == subject;
+        let is_chosen = app.store().picture == picture;
         html! { <button type="button" aria-pressed={is_chosen.to_string()} {onclick}>{ name }</button> }
     };
     // A cell of the table sets the mode and the situation, so the reader needs both controls to go back.
@@ -121,25 +117,25 @@ fn switch(app: &AppContext, then: Callback<()>) -> Html {
             || offers(Control::Mode) && offers(Control::WhatIf));
     html! {
         <div class="switch" role="group" aria-label={tr!("Picture")}>
-            { side(RunPicture::Stage, tr!(context: "the picture of a run", "Stage")) }
-            { side(RunPicture::Diagram, tr!("Diagram")) }
-            if has_table { { side(RunPicture::AllModes, tr!("All modes")) } }
+            { option(RunPicture::Stage, tr!(context: "the picture of a run", "Stage")) }
+            { option(RunPicture::Diagram, tr!("Diagram")) }
+            if has_table { { option(RunPicture::AllModes, tr!("All modes")) } }
         </div>
     }
 }
 
-fn steps(app: &AppContext) -> Html {
+fn step_buttons(app: &AppContext) -> Html {
     let simulation = app.run();
     let at_start = simulation.now() == SimTime::ZERO;
     let mut broken = simulation.map_runs(|run, _| !run.violations().is_empty());
     html! {
         <>
-            <button type="button" class="icon to-start" aria-label={tr!("To the start")} title={tr!("To the start")} aria-disabled={idle(simulation.now() == app.start_time())} onclick={app.callback(AppContext::restart)}>{ "|◂" }</button>
-            <button type="button" aria-disabled={idle(at_start)} onclick={app.callback(AppContext::step_back)}>{ tr!(context: "button of the player", "◂ step") }</button>
-            <button type="button" aria-disabled={idle(simulation.end_reason().is_some())} onclick={app.callback(AppContext::step)}>{ tr!(context: "button of the player", "step ▸") }</button>
+            <button type="button" class="icon to-start" aria-label={tr!("To the start")} title={tr!("To the start")} aria-disabled={aria_disabled(simulation.now() == app.start_time())} onclick={app.callback(AppContext::restart)}>{ "|◂" }</button>
+            <button type="button" aria-disabled={aria_disabled(at_start)} onclick={app.callback(AppContext::step_back)}>{ tr!(context: "button of the player", "◂ step") }</button>
+            <button type="button" aria-disabled={aria_disabled(simulation.end_reason().is_some())} onclick={app.callback(AppContext::step)}>{ tr!(context: "button of the player", "step ▸") }</button>
             if broken.any(|is_broken| is_broken) {
-                <button type="button" class="icon" aria-label={tr!("Previous broken promise")} title={tr!("Previous broken promise (Shift+N)")} aria-disabled={idle(simulation.previous_violation_time().is_none())} onclick={app.callback(AppContext::previous_violation)}>{ "◂ ✗" }</button>
-                <button type="button" class="icon" aria-label={tr!("Next broken promise")} title={tr!("Next broken promise (N)")} aria-disabled={idle(simulation.is_fully_simulated() && simulation.next_violation_time().is_none())} onclick={app.callback(AppContext::next_violation)}>{ "✗ ▸" }</button>
+                <button type="button" class="icon" aria-label={tr!("Previous broken promise")} title={tr!("Previous broken promise (Shift+N)")} aria-disabled={aria_disabled(simulation.previous_violation_time().is_none())} onclick={app.callback(AppContext::previous_violation)}>{ "◂ ✗" }</button>
+                <button type="button" class="icon" aria-label={tr!("Next broken promise")} title={tr!("Next broken promise (N)")} aria-disabled={aria_disabled(simulation.is_fully_simulated() && simulation.next_violation_time().is_none())} onclick={app.callback(AppContext::next_violation)}>{ "✗ ▸" }</button>
             }
         </>
     }

@@ -1,4 +1,4 @@
-//! The caveat on verdicts whose preset does not count as measured.
+//! The caveat that accompanies verdicts about a preset that has not been checked against its real system.
 
 use std::sync::Arc;
 
@@ -6,7 +6,7 @@ use replication::fixes::RealSystem;
 use replication::scenario::Scenario;
 use yew::prelude::*;
 
-/// The paragraph, or nothing. It is remembered, because recognising a preset takes too long for each frame.
+/// The scenario's caveat as a paragraph, if it has one. It is memoised, because recognising a preset is too slow for each frame.
 #[hook]
 pub fn use_caveat(scenario: Arc<Scenario>) -> Html {
     let caveat = use_memo(scenario, |scenario| RealSystem::caveat(scenario));

@@ -1,4 +1,4 @@
-//! Why requests have failed or stalled.
+//! The section of the Why tab that explains the root causes of failed or stalled requests.
 
 use app_logic::store::Generation;
 use playback::cached_run::SimulationProgress;
@@ -13,46 +13,50 @@ use crate::components::results::violation::paragraphs;
 /// The first failure of each kind in a run.
 #[derive(Default)]
 pub(super) struct Failures {
-    /// The run, and how much of it was known.
-    run: Option<(Generation, SimulationProgress)>,
-    firsts: Vec<(Failure, u32)>,
-    /// The explanations of those that the cursor has passed at some time.
-    explained: Vec<Html>,
-    /// How many are before the cursor.
-    past: usize,
+    /// Identifies the run, and how far it was simulated.
+    run_key: Option<(Generation, SimulationProgress)>,
+    first_failures: Vec<(Failure, u32)>,
+    /// The explanations of the failures that the cursor has ever passed. They are computed once, because they need reruns.
+    explanations: Vec<Html>,
+    /// How many failures are before the cursor.
+    past_count: usize,
     reruns: Reruns,
 }
 
 impl Failures {
-    /// Follows the run and the cursor.
+    /// Updates the failures for the open run and its cursor.
     pub fn update(&mut self, app: &AppContext) {
         let current = Some((app.store().generation, app.run().cached().progress()));
         app.with(|run, index| {
-            if self.run != current {
+            if self.run_key != current {
                 *self = Failures::default();
-                self.run = current;
+                self.run_key = current;
                 // Reruns would slow down a slider, and a run that is still being simulated.
                 if let Some((_, end)) = run.ended() {
-                    self.firsts = first_of_each_kind(&failures(run.scenario(), run.records(), end));
+                    self.first_failures =
+                        first_of_each_kind(&failures(run.scenario(), run.records(), end));
                 }
             }
             let is_past = |(first, _): &(Failure, u32)| first.ended <= run.now();
-            self.past = self.firsts.partition_point(is_past);
-            for (first, _) in self.firsts[..self.past].iter().skip(self.explained.len()) {
+            self.past_count = self.first_failures.partition_point(is_past);
+            for (first, _) in self.first_failures[..self.past_count]
+                .iter()
+                .skip(self.explanations.len())
+            {
                 let cause = self.reruns.failure_cause(run, first);
                 let cause = narration::failure_cause_words(run, index, first, &cause);
-                self.explained.push(paragraphs(&cause));
+                self.explanations.push(paragraphs(&cause));
             }
         });
     }
 
-    /// Their explanations, if there are any.
+    /// The explanations of the failures before the cursor, if there are any.
     pub fn view(&self, is_open: bool) -> Html {
         html! {
-            if self.past > 0 {
+            if self.past_count > 0 {
                 <details class="line" open={is_open}>
                     <summary>{ tr!("Why requests fail or wait") }</summary>
-                    { for self.explained[..self.past].iter().cloned() }
+                    { for self.explanations[..self.past_count].iter().cloned() }
                 </details>
             }
         }

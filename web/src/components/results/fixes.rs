@@ -1,4 +1,6 @@
-//! The tab “Fixes”: the changes that keep a broken promise, and those that only sound right.
+//! The panel's tab “Fixes”: setting changes that keep a broken promise (consistency guarantee), and those that only sound right.
+//!
+//! A worker searches for them. [`InForce`] says which of the listed fixes, if any, is applied to the open run.
 
 use app_logic::fix_list::{FixGroup, InForce};
 use app_logic::searches::fixes::{Job, WorkProgress};
@@ -10,34 +12,33 @@ use text::{tr, trn};
 use yew::prelude::*;
 
 use crate::app::context::{AppContext, TickProps, use_ticks};
-use crate::components::results::why::folded;
+use crate::components::results::why::collapsible;
 use crate::platform;
 
-/// The tab. It searches while it is open.
+/// The tab. The search runs only while the tab is open.
 #[component]
 pub fn FixesTab(props: &TickProps) -> Html {
     let app = &use_ticks(&props.app, props.group);
     let store = app.store();
-    let run = store.generation;
+    let generation = store.generation;
     let search = app.with_fix_search(|job| {
-        (
-            job.is_about(&store.scenario, store.seed),
-            job.work().promise(),
-        )
+        let is_for_open_run = job.is_about(&store.scenario, store.seed);
+        (is_for_open_run, job.work().promise())
     });
-    let in_force = use_memo((run, search), |_| {
+    let in_force = use_memo((generation, search), |_| {
         app.with_fix_search(|job| job.in_force(&store)).flatten()
     });
     let listed = in_force.zip(search.map(|(_, promise)| promise));
-    let is_new = use_mut_ref(|| true).replace(false);
-    let wanted = wanted(app, listed, is_new);
-    // In an exercise, a fix is the answer. So the visitor has to ask for it.
+    let is_first_render = use_mut_ref(|| true).replace(false);
+    let wanted = next_search(app, listed, is_first_render);
+    // In an exercise, a fix is the answer. So the user has to ask for it.
     let is_exercise = store.scenario.goal.is_some();
     {
         let app = app.clone();
-        let wanted = wanted.filter(|_| !is_exercise && !app.store().is_dragging());
+        let starts_by_itself = !is_exercise && !store.is_dragging();
+        let wanted = if starts_by_itself { wanted } else { None };
         use_effect_with(
-            (run, wanted, listed.is_some()),
+            (generation, wanted, listed.is_some()),
             move |(_, wanted, is_listed)| {
                 if !is_listed {
                     app.cancel_fix_search();
@@ -55,7 +56,7 @@ pub fn FixesTab(props: &TickProps) -> Html {
     let content = match (wanted, listed) {
         (Some(promise), _) => html! {
             <>
-                { question(promise) }
+                { heading(promise) }
                 if is_exercise {
                     <p>{ tr!("This gives the answer to the exercise away.") }</p>
                     <button type="button" onclick={app.run_callback(move |app, _| { platform::focus_on(".inspector-body"); app.search_fixes(promise); })}>{ tr!("Look for a fix") }</button>
@@ -63,8 +64,8 @@ pub fn FixesTab(props: &TickProps) -> Html {
             </>
         },
         (None, Some((in_force, promise))) => {
-            let list = app.with_fix_search(|job| list(app, job, in_force));
-            html! { <>{ question(promise) }{ list.unwrap_or_default() }</> }
+            let list = app.with_fix_search(|job| fix_list(app, job, in_force));
+            html! { <>{ heading(promise) }{ list.unwrap_or_default() }</> }
         }
         (None, None) if app.run().is_fully_simulated() => {
             html! { <h2>{ tr!("No promise breaks in this run.") }</h2> }
@@ -74,74 +75,83 @@ pub fn FixesTab(props: &TickProps) -> Html {
     html! { <div class="fixes">{ content }</div> }
 }
 
-/// The promise for which a search has to begin, if there is one. `listed` is the list that is about this run.
-fn wanted(app: &AppContext, listed: Option<(InForce, Promise)>, is_new: bool) -> Option<Promise> {
-    let (store, lit) = (app.store(), app.highlighted_violation());
-    let promise =
-        app.with(|run, _| Some(run.violations()[current_or_upcoming_violation(run, lit)?].promise));
+/// The promise for which a search has to start, if any. `listed` describes the existing search, if that is about this run.
+fn next_search(
+    app: &AppContext,
+    listed: Option<(InForce, Promise)>,
+    is_new: bool,
+) -> Option<Promise> {
+    let (store, highlighted) = (app.store(), app.highlighted_violation());
+    let promise = app.with(|run, _| {
+        Some(run.violations()[current_or_upcoming_violation(run, highlighted)?].promise)
+    });
     let Some((in_force, listed)) = listed else {
         return promise;
     };
-    // Only the visitor replaces a list. What time or a fix has lit does not.
-    let is_chosen = match in_force {
-        InForce::NoFix => !store.can_pause() && !store.is_adjusting() && (lit.is_some() || is_new),
-        InForce::Fix(_) => {
-            !store.can_pause() && !store.is_adjusting() && store.highlighted.is_some()
-        }
+    // Only the user's own choice replaces a list. A violation that playback or a fix has highlighted does not.
+    let has_asked = match in_force {
+        InForce::NoFix => highlighted.is_some() || is_new,
+        InForce::Fix(_) => store.highlighted.is_some(),
     };
+    let is_chosen = has_asked && !store.can_pause() && !store.is_adjusting();
     promise.filter(|promise| is_chosen && *promise != listed)
 }
 
-fn question(promise: Promise) -> Html {
+fn heading(promise: Promise) -> Html {
     html! { <h2>{ tr!("What keeps {promise}?", promise = tr(promise.title())) }</h2> }
 }
 
-/// The rows, and how far the search is.
-fn list(app: &AppContext, job: &Job, in_force: InForce) -> Html {
+/// The fixes in three groups, and the progress of the search.
+fn fix_list(app: &AppContext, job: &Job, in_force: InForce) -> Html {
     let [holding, failing, untested] = job.groups();
-    let (status, (done, of)) = (job.status(), job.steps());
-    let is_going = job.progress() == WorkProgress::Going;
-    let holds = holding
+    let (status, (done, total)) = (job.status(), job.steps());
+    let is_running = job.progress() == WorkProgress::Going;
+    let has_working_fix = holding
         .rows
         .iter()
         .any(|row| row.finding <= Finding::HoldsBut);
-    let is_plain = is_going || holds && job.progress() == WorkProgress::Done;
+    let hides_status = is_running || has_working_fix && job.progress() == WorkProgress::Done;
     html! {
         <>
             // Screen readers only hear the end. Before that, the number changes faster than it can be read out.
-            <p role="status" class={is_plain.then_some("unseen")}>if !is_going { { &status } }</p>
-            { group(app, &holding, in_force, |count| trn!(count, "{count} more that help", "{count} more that help")) }
-            if is_going {
-                <progress max={of.to_string()} value={done.to_string()} aria-label={tr!("Changes tried")}></progress>
+            <p role="status" class={hides_status.then_some("unseen")}>if !is_running { { &status } }</p>
+            { fix_group(app, &holding, in_force, |count| trn!(count, "{count} more that help", "{count} more that help")) }
+            if is_running {
+                <progress max={total.to_string()} value={done.to_string()} aria-label={tr!("Changes tried")}></progress>
                 <p class="tried">{ &status }</p>
             }
             if !failing.rows.is_empty() {
                 <h3>{ tr!("Sounds right, and is not") }</h3>
-                { group(app, &failing, in_force, |count| trn!(context: "fixes", count, "{count} more", "{count} more")) }
+                { fix_group(app, &failing, in_force, |count| trn!(context: "fixes", count, "{count} more", "{count} more")) }
             }
-            if !untested.rows.is_empty() { { group(app, &untested, in_force, |_| tr!("Not shown by this story").to_owned()) } }
-            if is_plain && !is_going { { folded(tr!("How we tested"), html! { <p>{ &status }</p> }) } }
+            if !untested.rows.is_empty() { { fix_group(app, &untested, in_force, |_| tr!("Not shown by this story").to_owned()) } }
+            if hides_status && !is_running { { collapsible(tr!("How we tested"), html! { <p>{ &status }</p> }) } }
         </>
     }
 }
 
-/// The first rows of a group, and the others under a line that unfolds.
-fn group(app: &AppContext, group: &FixGroup, in_force: InForce, more: fn(usize) -> String) -> Html {
+/// The first rows of a group, and the others in a collapsible section.
+fn fix_group(
+    app: &AppContext,
+    group: &FixGroup,
+    in_force: InForce,
+    label: fn(usize) -> String,
+) -> Html {
     let (first, rest) = group.rows.split_at(group.shown);
     let rows = |rows: &[FixRow]| {
-        let row = |row: &FixRow| fix(app, row, in_force == InForce::Fix(row.number));
+        let row = |row: &FixRow| fix_row(app, row, in_force == InForce::Fix(row.number));
         html! { <ul>{ for rows.iter().map(row) }</ul> }
     };
     html! {
         <>
             { rows(first) }
-            if !rest.is_empty() { { folded(more(rest.len()), rows(rest)) } }
+            if !rest.is_empty() { { collapsible(label(rest.len()), rows(rest)) } }
         </>
     }
 }
 
-fn fix(app: &AppContext, row: &FixRow, is_applied: bool) -> Html {
-    let number = row.number;
+fn fix_row(app: &AppContext, row: &FixRow, is_applied: bool) -> Html {
+    let index = row.number;
     let class = match row.finding {
         Finding::Holds => "kept",
         Finding::HoldsBut => "kept but",
@@ -150,7 +160,7 @@ fn fix(app: &AppContext, row: &FixRow, is_applied: bool) -> Html {
         Finding::Broken => "broken",
         Finding::Untested => "untested",
     };
-    let sign = match row.finding {
+    let icon = match row.finding {
         Finding::Luck => "✗",
         _ => row.mark,
     };
@@ -162,18 +172,18 @@ fn fix(app: &AppContext, row: &FixRow, is_applied: bool) -> Html {
     } else {
         (tr!(context: "button: try a fix", "Try"), None)
     };
-    let onclick = app.run_callback(move |app, _| app.try_fix((!is_applied).then_some(number)));
+    let onclick = app.run_callback(move |app, _| app.try_fix((!is_applied).then_some(index)));
     html! {
-        <li key={number} class={classes!("fix", class, is_applied.then_some("applied"))}>
-            <span class="sign" aria-hidden="true">{ sign }</span>
+        <li key={index} class={classes!("fix", class, is_applied.then_some("applied"))}>
+            <span class="sign" aria-hidden="true">{ icon }</span>
             <details>
                 <summary>
                     <span class="name">{ &row.name }</span>
                     <span class="gist">{ &row.gist }</span>
                     if !row.not_in.is_empty() { <span class="lacks">{ &row.not_in }</span> }
-                    if let (Some(how), true) = (row.how.first(), row.finding <= Finding::Unproven) { <span class="how">{ how }</span> }
+                    if row.finding <= Finding::Unproven && let Some(how) = row.how.first() { <span class="how">{ how }</span> }
                 </summary>
-                { details(app, row) }
+                { fix_details(app, row) }
             </details>
             <button type="button" class={classes!("try", is_applied.then_some("primary"))} aria-label={tr!("{word}: {fix}", fix = row.name)} {title} {onclick}>{ word }</button>
         </li>
@@ -181,9 +191,9 @@ fn fix(app: &AppContext, row: &FixRow, is_applied: bool) -> Html {
 }
 
 /// What theory says, what happened, and all measurements.
-fn details(app: &AppContext, row: &FixRow) -> Html {
-    let (number, helps) = (row.number, row.finding <= Finding::Unproven);
-    let beside = app.run_callback(move |app, _| app.compare_fix(number));
+fn fix_details(app: &AppContext, row: &FixRow) -> Html {
+    let (index, helps) = (row.number, row.finding <= Finding::Unproven);
+    let on_compare = app.run_callback(move |app, _| app.compare_fix(index));
     html! {
         <div class="more">
             <p>{ &row.why }</p>
@@ -204,7 +214,7 @@ fn details(app: &AppContext, row: &FixRow) -> Html {
                     }
                 </tbody>
             </table>
-            <button type="button" class="link" aria-label={tr!("See both side by side: {fix}", fix = row.name)} onclick={beside}>{ tr!("See both side by side") }</button>
+            <button type="button" class="link" aria-label={tr!("See both side by side: {fix}", fix = row.name)} onclick={on_compare}>{ tr!("See both side by side") }</button>
         </div>
     }
 }

@@ -1,8 +1,8 @@
-//! The measurements up to the cursor.
+//! The measurements of the run up to the cursor, as bars and charts. They are a section of the Why tab.
 
 use narration::ending::stopped_early;
+use scene::ChartData;
 use scene::charts::{Chart, ChartRow, ChartShape, Measure, PLOT_H, PLOT_W, recovery};
-use scene::{ChartData, Tone};
 use text::language::sentences;
 use text::tr;
 use yew::prelude::*;
@@ -14,13 +14,13 @@ use crate::paint::svg_number;
 #[component]
 pub fn Measured(props: &TickProps) -> Html {
     let app = &use_ticks(&props.app, props.group);
-    let tally = use_mut_ref(ChartData::default);
+    let data = use_mut_ref(ChartData::default);
     let (stopped, measures, charts) = app.with(|run, index| {
-        let mut tally = tally.borrow_mut();
-        tally.update(run);
-        let measures = scene::trilemma(run, index, &tally);
-        let measures: Vec<Measure> = measures.into_iter().chain(recovery(run, &tally)).collect();
-        (stopped_early(run), measures, scene::charts(run, &tally))
+        let mut data = data.borrow_mut();
+        data.update(run);
+        let measures = scene::trilemma(run, index, &data);
+        let measures: Vec<Measure> = measures.into_iter().chain(recovery(run, &data)).collect();
+        (stopped_early(run), measures, scene::charts(run, &data))
     });
     html! {
         <div class="measured">
@@ -59,7 +59,7 @@ fn chart(chart: &Chart) -> Html {
                 <b>{ chart.title }</b>
                 <span>{ &chart.sentence }</span>
             </caption>
-            <tbody>{ for chart.rows.iter().map(|each| row(each, chart.cursor)) }</tbody>
+            <tbody>{ for chart.rows.iter().map(|row| chart_row(row, chart.cursor)) }</tbody>
             <tfoot aria-hidden="true">
                 <tr>
                     <td/>
@@ -71,7 +71,7 @@ fn chart(chart: &Chart) -> Html {
     }
 }
 
-fn row(row: &ChartRow, cursor: Option<f64>) -> Html {
+fn chart_row(row: &ChartRow, cursor: Option<f64>) -> Html {
     let (w, h) = (PLOT_W.to_string(), PLOT_H.to_string());
     html! {
         <tr>
@@ -91,16 +91,15 @@ fn row(row: &ChartRow, cursor: Option<f64>) -> Html {
 }
 
 fn shape(shape: &ChartShape) -> Html {
-    let tone = |tone: &Tone| tone.class();
     match shape {
-        ChartShape::Area { path, tone: of } => {
-            html! { <path d={path.clone()} class={classes!("area", tone(of))}/> }
+        ChartShape::Area { path, tone } => {
+            html! { <path d={path.clone()} class={classes!("area", tone.class())}/> }
         }
-        ChartShape::Marks { path, tone: of } => {
-            html! { <path d={path.clone()} class={classes!("marks", tone(of))}/> }
+        ChartShape::Marks { path, tone } => {
+            html! { <path d={path.clone()} class={classes!("marks", tone.class())}/> }
         }
-        ChartShape::Bar { w, tone: of } => {
-            html! { <rect y="4" width={svg_number(*w)} height="12" class={classes!("load", tone(of))}/> }
+        ChartShape::Bar { w, tone } => {
+            html! { <rect y="4" width={svg_number(*w)} height="12" class={classes!("load", tone.class())}/> }
         }
         ChartShape::Line { x } => {
             html! { <path d={format!("M{} 0V{PLOT_H}", svg_number(*x))} class="percentile"/> }

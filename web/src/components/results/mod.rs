@@ -1,4 +1,4 @@
-//! The results of the run: the panel's tabs “Why” and “Fixes”, and the verdicts on paper.
+//! The results of the run: the panel's tabs “Why” and “Fixes”, and what is printed.
 
 pub mod caveat;
 mod failures;

@@ -1,4 +1,4 @@
-//! The verdicts on the promises, for paper.
+//! The verdicts on the promises (consistency guarantees), in a list that is visible only in print.
 
 use narration::PromiseRow;
 use replication::promise::State;
@@ -7,17 +7,18 @@ use text::{tr, trn};
 use yew::prelude::*;
 
 use crate::app::context::AppContext;
-use crate::components::results::promises::{class_of, name};
+use crate::components::results::promises::{class_of, title_with_icon};
 
 /// A row for each promise that this run tests. All other promises share one line.
-pub fn on_paper(app: &AppContext) -> Html {
+pub fn printed_verdicts(app: &AppContext) -> Html {
     let rows = app.with(|run, index| narration::promise_rows(run, index));
+    // If any promise is broken, the kept ones get a shorter note.
     let is_short = rows.iter().any(|row| row.state == State::Broken);
     let (tested, others): (Vec<&PromiseRow>, Vec<&PromiseRow>) = rows
         .iter()
         .partition(|row| app.run().cached().tests_promise(row.promise));
     let others: Vec<&str> = others.iter().map(|row| row.title).collect();
-    let view = |row: &PromiseRow| {
+    let list_item = |row: &PromiseRow| {
         let note = if is_short && row.state == State::Kept && !row.is_unsure {
             let checked = app.with(|run, _| run.verdict(row.promise).checked);
             trn!(
@@ -29,22 +30,22 @@ pub fn on_paper(app: &AppContext) -> Html {
         } else {
             row.note.clone()
         };
-        html! { <li key={row.promise.name()} class={class_of(row)}>{ name(row) }<span class="state">{ note }</span></li> }
+        html! { <li key={row.promise.name()} class={class_of(row)}>{ title_with_icon(row) }<span class="state">{ note }</span></li> }
     };
     html! {
         <div class="on-paper">
             <h2>{ tr!("Promises") }</h2>
-            <ul class={classes!("promises", is_short.then_some("short"))}>{ for tested.into_iter().map(view) }</ul>
+            <ul class={classes!("promises", is_short.then_some("short"))}>{ for tested.into_iter().map(list_item) }</ul>
             if !others.is_empty() {
-                <p class="untested">{ untested(&others, app.run().is_fully_simulated()) }</p>
+                <p class="untested">{ untested_line(&others, app.run().is_fully_simulated()) }</p>
             }
         </div>
     }
 }
 
-fn untested(titles: &[&str], is_known: bool) -> String {
+fn untested_line(titles: &[&str], is_fully_simulated: bool) -> String {
     let promises = joined(titles, &|most, next| tr!(context: "list", "{most}, {next}"));
-    let when = if is_known {
+    let when = if is_fully_simulated {
         tr!(context: "in this run", "here")
     } else {
         tr!("so far")

@@ -1,5 +1,6 @@
-//! What paper shows of a story that nobody has played: its key moment, with its words and its settings. With the parameter
-//! `print`, it always shows the state that its author has chosen.
+//! The printed form of a story that has not been played: a still picture of its key moment, with a caption and the settings.
+//!
+//! With the URL parameter `print`, it always shows the state that the author has chosen.
 
 use std::sync::Arc;
 
@@ -18,36 +19,29 @@ use yew::prelude::*;
 use crate::app::context::{AppContext, TickProps, use_ticks};
 use crate::app::{language, routing, url_writer};
 
-/// The size of a figure on paper. At this size, the type of a stage is not scaled down.
-pub(super) const WHOLE: (u32, u32) = (720, 420);
+/// The width and height of a printed figure. At this size, the stage's text is not scaled down.
+pub(super) const FULL_SIZE: (u32, u32) = (720, 420);
 /// The size of one of two runs side by side.
-const HALF: (u32, u32) = (420, 420);
+const HALF_SIZE: (u32, u32) = (420, 420);
 
-/// It is drawn ahead of time, because a browser does not wait for a frame when it prints.
+/// Renders the printed form ahead of time, because a browser does not wait for a frame when it prints.
 #[component]
 pub fn PrintedStill(props: &TickProps) -> Html {
     let app = &use_ticks(&props.app, props.group);
     let store = app.store();
     let is_unplayed = app.run().now() == app.start_time() && !store.can_pause();
     let print = routing::print_parameter();
-    let shown = (is_unplayed || print.is_some()).then(|| {
-        // A changed story gets its words only when it is known to its end.
-        let run = match print {
+    let memo_key = (is_unplayed || print.is_some()).then(|| {
+        // With `print`, only the original story matters. Otherwise the open run does, which has its captions once fully simulated.
+        let is_complete = || app.run().is_fully_simulated();
+        let run_key = match print {
             Some(_) => (Some(Arc::as_ptr(&store.branches.first().scenario)), None),
-            None => (
-                None,
-                Some((store.generation, app.run().is_fully_simulated())),
-            ),
+            None => (None, Some((store.generation, is_complete()))),
         };
-        (
-            run,
-            print,
-            store.picture,
-            app.is_exam,
-            language::requested_tag(app).to_string(),
-        )
+        let tag = language::requested_tag(app);
+        (run_key, print, store.picture, app.is_exam, tag)
     });
-    let drawn = use_memo(shown, |shown| shown.as_ref().map(|_| draw(app)));
+    let drawn = use_memo(memo_key, |memo_key| memo_key.as_ref().map(|_| draw(app)));
     (*drawn).clone().unwrap_or_default()
 }
 
@@ -66,27 +60,28 @@ fn draw(app: &AppContext) -> Html {
         .map(|(_, name, value)| tr!("{name}: {value}"))
         .reduce(|one, next| tr!("{one} · {next}"))
         .unwrap_or_default();
-    // A diagram's own words sum up the whole run, and not the chosen state.
+    // A diagram's built-in caption sums up the whole run, and not the chosen state.
     let is_chosen_diagram = chosen_at.is_some() && store.picture == RunPicture::Diagram;
-    let words = (is_chosen_diagram && !app.is_exam).then(|| still.caption());
-    let size = if app.is_read_only() {
-        Some(HALF)
+    let caption = (is_chosen_diagram && !app.is_exam).then(|| still.caption());
+    let size = if !routing::is_embedded() {
+        None
+    } else if app.is_read_only() {
+        Some(HALF_SIZE)
     } else {
-        (store.picture == RunPicture::Stage).then_some(WHOLE)
+        (store.picture == RunPicture::Stage).then_some(FULL_SIZE)
     };
-    let size = size.filter(|_| routing::is_embedded());
-    let mut frames = frames(app, still, words.is_none(), size);
+    let mut frames = frames_at_cursor(app, still, caption.is_none(), size);
     html! {
         <div class="printed-still">
-            { for words.map(caption) }
-            { picture(&mut frames, at) }
+            { for caption.map(caption_view) }
+            { svg_picture(&mut frames, at) }
             <p class="printed-settings">{ settings }</p>
         </div>
     }
 }
 
-/// What draws the stage or the diagram at the cursor of a `still`.
-pub(super) fn frames(
+/// The exporter's renderer for the stage or the diagram, at the cursor of `still`.
+pub(super) fn frames_at_cursor(
     app: &AppContext,
     mut still: Still,
     has_words: bool,
@@ -108,9 +103,9 @@ pub(super) fn frames(
 }
 
 /// The picture of a moment, which scales to the paper.
-pub(super) fn picture(frames: &mut Frames, at: SimTime) -> Html {
+pub(super) fn svg_picture(frames: &mut Frames, at: SimTime) -> Html {
     let (width, height) = frames.size();
-    // The author's words are escaped in it.
+    // This is safe as raw HTML, because the exporter escapes the author's text.
     let svg = format!(
         "<svg viewBox=\"0 0 {width} {height}\">{}</svg>",
         frames.svg(at)
@@ -119,7 +114,7 @@ pub(super) fn picture(frames: &mut Frames, at: SimTime) -> Html {
 }
 
 /// A caption above the picture.
-pub(super) fn caption(caption: Caption) -> Html {
+pub(super) fn caption_view(caption: Caption) -> Html {
     html! { <p><b>{ caption.headline }</b>{ " " }{ caption.text }</p> }
 }
 

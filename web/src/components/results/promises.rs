@@ -1,4 +1,4 @@
-//! All promises: the broken ones, and the others on request.
+//! The Why tab's list of all promises (consistency guarantees): the broken ones, and the others in collapsible groups.
 
 use narration::PromiseRow;
 use playback::verdicts::Verdicts;
@@ -14,26 +14,26 @@ pub(super) fn promises(
     app: &AppContext,
     verdicts: &Verdicts,
     caveat: Html,
-    is_unfolded: bool,
+    is_expanded: bool,
 ) -> Html {
     let (kept, untested) = (&verdicts.kept, &verdicts.untested);
     let at_risk = kept.iter().filter(|row| row.state == State::AtRisk).count();
-    let kept_name = html! {
+    let kept_summary = html! {
         <>
             <span class="sign" aria-hidden="true">{ "✓" }</span>
             <span>{ trn!(context: "promises", kept.len(), "{count} kept", "{count} kept", count = kept.len()) }</span>
             if at_risk > 0 { <span class="state">{ trn!(context: "promises", at_risk, "{count} at risk", "{count} at risk", count = at_risk) }</span> }
         </>
     };
-    let untested_name = html! {
+    let untested_summary = html! {
         <><span class="sign" aria-hidden="true">{ "–" }</span><span>{ trn!(context: "promises", untested.len(), "{count} not tested", "{count} not tested", count = untested.len()) }</span></>
     };
     let group = |class: &'static str, name: Html, rows: &[PromiseRow]| {
         html! {
             if !rows.is_empty() {
-                <details class={classes!("line", class)} open={is_unfolded}>
+                <details class={classes!("line", class)} open={is_expanded}>
                     <summary>{ name }</summary>
-                    { for rows.iter().map(unbroken) }
+                    { for rows.iter().map(unbroken_row) }
                 </details>
             }
         }
@@ -42,37 +42,37 @@ pub(super) fn promises(
         <section class="promises" aria-labelledby="promises-title">
             <h3 id="promises-title">{ tr!("All promises, in this run only") }</h3>
             { caveat }
-            <div>{ for verdicts.violated.iter().map(|row| broken(app, row)) }</div>
-            <div class="all-unsure">{ for verdicts.unsure.iter().map(unbroken) }</div>
-            { group("all-kept", kept_name, kept) }
-            { group("all-untested", untested_name, untested) }
+            <div>{ for verdicts.violated.iter().map(|row| broken_row(app, row)) }</div>
+            <div class="all-unsure">{ for verdicts.unsure.iter().map(unbroken_row) }</div>
+            { group("all-kept", kept_summary, kept) }
+            { group("all-untested", untested_summary, untested) }
         </section>
     }
 }
 
-fn broken(app: &AppContext, row: &PromiseRow) -> Html {
+fn broken_row(app: &AppContext, row: &PromiseRow) -> Html {
     let promise = row.promise;
     let onclick = app.callback(move |app| app.show_promise(promise));
     html! {
         <button key={promise.name()} type="button" class={class_of(row)} title={format!("{}\n{}", tr(promise.meaning()), row.note)} {onclick}>
-            { name(row) }
+            { title_with_icon(row) }
             <span class="state">{ row.violations }</span>
         </button>
     }
 }
 
-fn unbroken(row: &PromiseRow) -> Html {
+fn unbroken_row(row: &PromiseRow) -> Html {
     html! {
         <details key={row.promise.name()} class={class_of(row)}>
-            <summary>{ name(row) }</summary>
+            <summary>{ title_with_icon(row) }</summary>
             <p><Prose text={tr(row.promise.meaning())}/></p>
             <p class="state">{ &row.note }</p>
         </details>
     }
 }
 
-/// The sign and the title of a promise.
-pub(super) fn name(row: &PromiseRow) -> Html {
+/// The icon and the title of a promise.
+pub(super) fn title_with_icon(row: &PromiseRow) -> Html {
     html! { <><span class="sign" aria-hidden="true">{ row.mark }</span><span class="title">{ row.title }</span></> }
 }
 

@@ -1,4 +1,4 @@
-//! One violation: its promise, its diagram, its steps and its root cause.
+//! The Why tab's explanation of one violation: the broken promise, a small diagram, the steps that led to it, and its root cause.
 
 use app_logic::store::Generation;
 use narration::RootCauseWords;
@@ -13,63 +13,63 @@ use yew::prelude::*;
 
 use crate::app::context::AppContext;
 use crate::components::dialogs::terms::Prose;
-use crate::components::results::why::folded;
+use crate::components::results::why::collapsible;
 use crate::paint::{render_shapes, svg_number};
 use crate::platform;
 
-/// While time runs, a violation is told for at least this long, in milliseconds, unless time stops at another one.
-const READ_MS: f64 = 10_000.0;
+/// During playback, an explanation stays for at least this long, unless playback stops at another violation.
+const READING_TIME_MS: f64 = 10_000.0;
 
-/// The violation that the tab tells.
-pub(super) struct ToldCase {
+/// The violation that the tab explains, with everything that was derived for it.
+pub(super) struct Explanation {
     generation: Generation,
-    /// Its number in its run.
-    number: usize,
-    /// How much of the run was known. A late message may be in the rest.
-    known: SimulationProgress,
-    since_ms: f64,
+    violation_index: usize,
+    /// How far the run was simulated. A late message may arrive in the rest.
+    progress: SimulationProgress,
+    shown_since_ms: f64,
     violation: Violation,
     walkthrough: Walkthrough,
     cause: RootCauseWords,
-    /// They serve all violations of the run.
+    /// The reruns of the root-cause analysis, which are reused for all violations of the run.
     reruns: Reruns,
 }
 
-impl ToldCase {
-    /// The violation to tell now, after `last`.
-    pub fn after(last: Option<ToldCase>, app: &AppContext) -> Option<ToldCase> {
-        let (store, told) = (app.store(), app.current_violation());
-        let known = app.run().cached().progress();
-        let stays = |last: &ToldCase| {
-            let is_read = store.can_pause()
+impl Explanation {
+    /// Returns the explanation to show now: `last` if it should stay, or else a new one for the current violation.
+    pub fn update(last: Option<Explanation>, app: &AppContext) -> Option<Explanation> {
+        let (store, current) = (app.store(), app.current_violation());
+        let progress = app.run().cached().progress();
+        let should_keep = |last: &Explanation| {
+            if last.generation != store.generation {
+                return false;
+            }
+            if current == Some(last.violation_index) {
+                // Playback simulates further all the time, so then only the run's completion renews the explanation.
+                let is_as_complete = last.progress.is_complete == progress.is_complete;
+                return last.progress == progress || store.playback.is_playing() && is_as_complete;
+            }
+            let is_being_read = store.can_pause()
                 && app.highlighted_violation().is_none()
-                && platform::now_ms() < last.since_ms + READ_MS;
-            last.generation == store.generation
-                && if told == Some(last.number) {
-                    last.known == known
-                        || store.playback.is_playing()
-                            && last.known.is_complete == known.is_complete
-                } else {
-                    is_read && told > Some(last.number)
-                }
+                && platform::now_ms() < last.shown_since_ms + READING_TIME_MS;
+            is_being_read && current > Some(last.violation_index)
         };
-        if last.as_ref().is_some_and(stays) {
+        if last.as_ref().is_some_and(should_keep) {
             return last;
         }
-        let number = told?;
+        let violation_index = current?;
         let same_run =
-            last.filter(|last| (last.generation, last.known) == (store.generation, known));
+            last.filter(|last| (last.generation, last.progress) == (store.generation, progress));
         let mut reruns = same_run.map(|last| last.reruns).unwrap_or_default();
         Some(app.with(|run, index| {
-            let violation = run.violations()[number].clone();
+            let violation = run.violations()[violation_index].clone();
             // Reruns would slow down a slider, and a run that is still being simulated.
             let cause = run.ended().map(|_| reruns.root_cause(run, &violation));
             let cause = cause.unwrap_or_default();
-            ToldCase {
+            Explanation {
                 generation: store.generation,
-                number,
-                known,
-                since_ms: platform::now_ms(),
+                violation_index,
+                progress,
+                shown_since_ms: platform::now_ms(),
                 walkthrough: scene::walkthrough(run, index, &violation, &cause),
                 cause: narration::root_cause_words(run, index, &violation, &cause),
                 violation,
@@ -80,15 +80,15 @@ impl ToldCase {
 }
 
 /// The promise, the diagram and the steps.
-pub(super) fn violation(app: &AppContext, case: &ToldCase) -> Html {
-    let promise = case.violation.promise;
-    let Walkthrough { steps, sketch } = &case.walkthrough;
+pub(super) fn overview(app: &AppContext, explanation: &Explanation) -> Html {
+    let promise = explanation.violation.promise;
+    let Walkthrough { steps, sketch } = &explanation.walkthrough;
     let (width, height) = (svg_number(sketch.width), svg_number(sketch.height));
     html! {
         <section class="violation" aria-labelledby="violation-title">
             <h2 id="violation-title"><Prose text={tr(promise.title())}/></h2>
             <p>{ tr(promise.meaning()) }</p>
-            // The steps say the same.
+            // Hidden from screen readers, because the steps say the same.
             <svg class="scene sketch" viewBox={format!("0 0 {width} {height}")} {width} {height} aria-hidden="true">
                 { render_shapes(&sketch.shapes()) }
                 <g class="lane-words">{ render_shapes(&sketch.words(u64::MAX)) }</g>
@@ -97,56 +97,49 @@ pub(super) fn violation(app: &AppContext, case: &ToldCase) -> Html {
                 for step in steps { <li class={step.is_harm.then_some("harm")}>{ &step.words }</li> }
             </ol>
             <div class="cases">
-                { cases(app, case.number) }
+                { navigation(app, explanation.violation_index) }
             </div>
         </section>
     }
 }
 
-/// The ways to this violation, and to the ones before and after it that break the same promise.
-fn cases(app: &AppContext, number: usize) -> Html {
-    let (
-        at,
-        Adjacent {
-            previous: earlier,
-            next: later,
-        },
-    ) = app.with(|run, _| {
-        (
-            violation_time(run, number),
-            adjacent_violations(run, number),
-        )
-    });
-    let way = |to: Option<usize>, class: &'static str, name: &'static str, sign: &'static str| {
+/// Buttons that seek to this violation, and to the previous and the next one of the same promise.
+fn navigation(app: &AppContext, violation_index: usize) -> Html {
+    let at = app.with(|run, _| violation_time(run, violation_index));
+    let adjacent = app.with(|run, _| adjacent_violations(run, violation_index));
+    let step_button = |to: Option<usize>,
+                       class: &'static str,
+                       name: &'static str,
+                       icon: &'static str| {
         let Some(to) = to else {
             return Html::default();
         };
         let onclick = app.run_callback(move |app, _| {
             // At the first or the last case, this button disappears.
             let Adjacent { previous, next } = app.with(|run, _| adjacent_violations(run, to));
-            if (if to < number { previous } else { next }).is_none() {
+            if (if to < violation_index { previous } else { next }).is_none() {
                 platform::focus_on(".cases .at");
             }
             app.show_violation(to);
         });
-        html! { <button type="button" class={classes!("quiet", "icon", class)} aria-label={name} title={name} {onclick}>{ sign }</button> }
+        html! { <button type="button" class={classes!("quiet", "icon", class)} aria-label={name} title={name} {onclick}>{ icon }</button> }
     };
     html! {
         <>
-            { way(earlier, "earlier", tr!("Earlier case"), "‹") }
-            <button type="button" class="link at" title={tr!("Go to that moment")} onclick={app.run_callback(move |app, _| app.show_violation(number))}>{ tr!(context: "a moment", "at {time}", time = timestamp(at.0)) }</button>
-            { way(later, "later", tr!("Later case"), "›") }
+            { step_button(adjacent.previous, "earlier", tr!("Earlier case"), "‹") }
+            <button type="button" class="link at" title={tr!("Go to that moment")} onclick={app.run_callback(move |app, _| app.show_violation(violation_index))}>{ tr!(context: "a moment", "at {time}", time = timestamp(at.0)) }</button>
+            { step_button(adjacent.next, "later", tr!("Later case"), "›") }
         </>
     }
 }
 
-/// The faults that caused it, if there is anything to say.
-pub(super) fn cause(case: &ToldCase) -> Html {
+/// The faults that caused the violation, if there is anything to say.
+pub(super) fn cause_section(explanation: &Explanation) -> Html {
     html! {
-        if !case.cause.summary.is_empty() {
+        if !explanation.cause.summary.is_empty() {
             <details class="line" open=true>
                 <summary>{ tr!("The cause") }</summary>
-                { paragraphs(&case.cause) }
+                { paragraphs(&explanation.cause) }
             </details>
         }
     }
@@ -154,12 +147,12 @@ pub(super) fn cause(case: &ToldCase) -> Html {
 
 /// A root cause, with a paragraph for each fault.
 pub(super) fn paragraphs(RootCauseWords { summary, culprits }: &RootCauseWords) -> Html {
-    html! { for words in [summary].into_iter().chain(culprits) { <p>{ words }</p> } }
+    html! { for text in [summary].into_iter().chain(culprits) { <p>{ text }</p> } }
 }
 
 /// The violation with all times and numbers.
-pub(super) fn exactly(app: &AppContext, case: &ToldCase) -> Html {
-    let violation = &case.violation;
+pub(super) fn details_section(app: &AppContext, explanation: &Explanation) -> Html {
+    let violation = &explanation.violation;
     let count = app.with(|run, _| run.verdict(violation.promise).violations);
     let content = html! {
         <>
@@ -170,5 +163,5 @@ pub(super) fn exactly(app: &AppContext, case: &ToldCase) -> Html {
             }
         </>
     };
-    folded(tr!("Exactly what happened"), content)
+    collapsible(tr!("Exactly what happened"), content)
 }

@@ -1,4 +1,4 @@
-//! The tab “Why”: one violation, the requests that failed, all promises, and more about the run on request.
+//! The panel's tab “Why”: explains one violation and the failed requests, and lists all promises (consistency guarantees).
 
 use playback::verdicts::Verdicts;
 use text::language::story_text;
@@ -10,75 +10,76 @@ use crate::components::results::caveat::use_caveat;
 use crate::components::results::failures::Failures;
 use crate::components::results::measured::Measured;
 use crate::components::results::promises::promises;
-use crate::components::results::violation::{ToldCase, cause, exactly, violation};
+use crate::components::results::violation::{
+    Explanation, cause_section, details_section, overview,
+};
 use crate::components::stage::caption::language_of;
 use crate::platform;
 
-/// The controls that must not move, with a finger or a pointer on them. After a tap, a touch screen still reports hovering.
-const TOUCHED: &str = ".results .lists:active";
-const POINTED_AT: &str = ".results .lists:hover";
+/// Matches the lists under a finger. `:hover` would not do, because a touch screen still reports it after a tap.
+const TOUCHED_SELECTOR: &str = ".results .lists:active";
+const HOVERED_SELECTOR: &str = ".results .lists:hover";
 
-/// The tab.
 #[component]
-pub fn Why(props: &TickProps) -> Html {
+pub fn WhyTab(props: &TickProps) -> Html {
     let app = &use_ticks(&props.app, props.group);
-    let shown = use_mut_ref(|| (None::<ToldCase>, Verdicts::default(), Failures::default()));
-    let scenario = app.store().scenario.clone();
-    let caveat = use_caveat(scenario);
-    // The measurements take time, so they are made only while they are unfolded.
-    let measures = use_state_eq(|| false);
+    let shown = use_mut_ref(<(Option<Explanation>, Verdicts, Failures)>::default);
+    let caveat = use_caveat(app.store().scenario.clone());
+    // The measurements take time, so they are computed only while their section is open.
+    let shows_measurements = use_state_eq(|| false);
     let ontoggle = {
-        let measures = measures.setter();
+        let shows_measurements = shows_measurements.setter();
         Callback::from(move |event: Event| {
             let line = platform::around(&event, ".line");
-            measures.set(line.is_some_and(|line| line.has_attribute("open")));
+            shows_measurements.set(line.is_some_and(|line| line.has_attribute("open")));
         })
     };
     let mut shown = shown.borrow_mut();
-    if !(app.store().can_pause() && is_in_use()) {
-        let (case, verdicts, failures) = &mut *shown;
+    // During playback, the lists are frozen while the user points at them.
+    if !(app.store().can_pause() && is_pointer_on_lists()) {
+        let (explanation, verdicts, failures) = &mut *shown;
         *verdicts = app.with(Verdicts::of);
-        *case = ToldCase::after(case.take(), app);
+        *explanation = Explanation::update(explanation.take(), app);
         failures.update(app);
     }
-    let (case, verdicts, failures) = &*shown;
+    let (explanation, verdicts, failures) = &*shown;
     html! {
         <div class="results" data-at-us={app.run().now().0.to_string()}>
-            if let Some(case) = case {
-                { violation(app, case) }
+            if let Some(explanation) = explanation {
+                { overview(app, explanation) }
             } else if app.store().live_traffic().is_some() {
                 <h2>{ tr!("So far, no read in the picture breaks “{title}”.", title = tr(app.store().selection.chosen().title())) }</h2>
             } else {
                 <h2>{ tr!("So far, this run breaks no promise.") }</h2>
             }
             <div class="lists">
-                if let Some(case) = case { { cause(case) }{ exactly(app, case) } }
-                { failures.view(case.is_none()) }
-                { promises(app, verdicts, caveat, case.is_none()) }
+                if let Some(explanation) = explanation { { cause_section(explanation) }{ details_section(app, explanation) } }
+                { failures.view(explanation.is_none()) }
+                { promises(app, verdicts, caveat, explanation.is_none()) }
                 { true_values(app) }
                 { discarded(app) }
                 { backups(app) }
                 { summary(app) }
                 <details class="line" {ontoggle}>
                     <summary>{ tr!("In this run so far") }</summary>
-                    if *measures { <Measured app={props.app.clone()} group={RenderGroup::Measurements}/> }
+                    if *shows_measurements { <Measured app={props.app.clone()} group={RenderGroup::Measurements}/> }
                 </details>
             </div>
         </div>
     }
 }
 
-fn is_in_use() -> bool {
+fn is_pointer_on_lists() -> bool {
     let selector = if platform::matches_media("(hover: hover)") {
-        POINTED_AT
+        HOVERED_SELECTOR
     } else {
-        TOUCHED
+        TOUCHED_SELECTOR
     };
     platform::document().is_some_and(|page| matches!(page.query_selector(selector), Ok(Some(_))))
 }
 
-/// A line that unfolds.
-pub(super) fn folded(name: impl Into<AttrValue>, content: Html) -> Html {
+/// A collapsible section.
+pub(super) fn collapsible(name: impl Into<AttrValue>, content: Html) -> Html {
     html! { <details class="line"><summary>{ name.into() }</summary>{ content }</details> }
 }
 
@@ -88,7 +89,7 @@ fn true_values(app: &AppContext) -> Html {
     if lines.is_empty() {
         lines.push(tr!("No write is “done” yet.").to_owned());
     }
-    folded(
+    collapsible(
         tr!("True values"),
         html! { for line in lines { <p>{ line }</p> } },
     )
@@ -107,7 +108,7 @@ fn discarded(app: &AppContext) -> Html {
             }
         </ul>
     };
-    folded(
+    collapsible(
         tr!(context: "heading: writes that were thrown away", "Thrown away"),
         list,
     )
@@ -128,17 +129,17 @@ fn backups(app: &AppContext) -> Html {
             <p>{ strip.words }</p>
         </>
     };
-    folded(tr!("Backups"), content)
+    collapsible(tr!("Backups"), content)
 }
 
 /// What the story is about. A changed run has no story, so this is the story of the first run.
 fn summary(app: &AppContext) -> Html {
     let store = app.store();
     let story = story_text(&store.branches.first().scenario.story);
-    let whose = if app.store().scenario.story.is_empty() {
+    let heading = if app.store().scenario.story.is_empty() {
         tr!("The original story")
     } else {
         tr!("This story")
     };
-    html! { if !story.is_empty() { { folded(whose, html! { <p lang={language_of(app, story)}>{ story }</p> }) } } }
+    html! { if !story.is_empty() { { collapsible(heading, html! { <p lang={language_of(app, story)}>{ story }</p> }) } } }
 }

@@ -1,24 +1,20 @@
-//! The fact beside the slider for N: how many copies may be down. Its conditions open on request.
+//! The note beside the playground's slider for N: how many replicas may be down. A click shows under which conditions.
 
 use playground::Setup;
 use playground::live::Tolerance;
 use yew::prelude::*;
 
 use crate::app::context::AppProps;
-use crate::components::widgets::derived::use_derived;
+use crate::components::widgets::{derived::use_derived, toggle};
 
-/// The fact as a button, and its conditions while that is pressed.
+/// The note as a button, and its conditions while that is pressed.
 #[component]
 pub fn CopiesFact(props: &AppProps) -> Html {
     let is_open = use_state_eq(|| false);
     let Some((tolerance, is_current)) = use_derived(&props.app, Tolerance::of) else {
         return Html::default();
     };
-    let onclick = {
-        let is_open = is_open.clone();
-        Callback::from(move |_: MouseEvent| is_open.set(!*is_open))
-    };
-    // They cover the modes, so they go as soon as the visitor does something else.
+    // The conditions cover the table of modes, so they close as soon as the user does something else.
     let close = {
         let is_open = is_open.setter();
         Callback::from(move |()| is_open.set(false))
@@ -34,7 +30,7 @@ pub fn CopiesFact(props: &AppProps) -> Html {
     let mode = Setup::of(&props.app.store().scenario).mode;
     html! {
         <>
-            <button type="button" class="fact" aria-expanded={is_open.to_string()} aria-busy={(!is_current).to_string()} {onclick} {onkeydown} onblur={close.reform(|_| ())}>{ tolerance.fact() }</button>
+            <button type="button" class="fact" aria-expanded={is_open.to_string()} aria-busy={(!is_current).to_string()} onclick={toggle(&is_open)} {onkeydown} onblur={close.reform(|_| ())}>{ tolerance.fact() }</button>
             if *is_open { <p class="conditions" onclick={close.reform(|_| ())}>{ tolerance.conditions(mode) }</p> }
         </>
     }

@@ -1,4 +1,4 @@
-//! The playground's controls: modes, sliders and What if. They stand beside the picture, or below it in an upright window.
+//! The playground's sidebar: the replication modes, the sliders, and the faults of “What if”. In portrait, it is below the picture.
 
 pub mod copies_fact;
 mod links;
@@ -28,22 +28,22 @@ pub fn Sidebar(props: &AppProps) -> Html {
     let Some(status) = store.status() else {
         return Html::default();
     };
-    let is_whole = has_links(&store);
-    // Above the panel, it has tabs in any window.
+    let is_full_sidebar = has_links(&store);
+    // While the side panel is closed, a large window unfolds all groups. Above the open panel, they are always tabs.
     let class = classes!(
         "sidebar",
-        (is_whole && store.panel.is_none()).then_some("unfolds")
+        (is_full_sidebar && store.panel.is_none()).then_some("unfolds")
     );
     html! {
-        <section {class} data-tab={is_whole.then(|| open_tab.id())} role={routing::section_role()} aria-label={tr!("Main settings")}>
-            if is_whole { { tabs(&open_tab, Setup::of(&store.scenario), &status) } }
+        <section {class} data-tab={is_full_sidebar.then(|| open_tab.id())} role={routing::section_role()} aria-label={tr!("Main settings")}>
+            if is_full_sidebar { { tabs(&open_tab, Setup::of(&store.scenario), &status) } }
             if store.selection.offers(&Control::Mode) { <Modes app={app.clone()}/> }
             { sliders::sliders(app, &status) }
             if !store.selection.settings().is_empty() {
                 <div class="story-knobs"><Late app={app.clone()} view={LateView::StoryKnobs}/></div>
             }
             if store.selection.offers(&Control::WhatIf) { { after_sliding(app, what_if::what_if) } }
-            if is_whole { { after_sliding(app, links::links) } }
+            if is_full_sidebar { { after_sliding(app, links::links) } }
         </section>
     }
 }

@@ -1,4 +1,4 @@
-//! The sliders for N, W, R and the lag, each with its fact.
+//! The playground's sliders: the replica count N, the quorums W and R, and the lag. Each has a note on its effect.
 
 use app_logic::edit::playground::Click;
 use playground::{Control, Parameter, Setup, Status, slider_fact};
@@ -9,33 +9,36 @@ use crate::app::context::AppContext;
 use crate::app::routing;
 use crate::platform;
 
-/// The sliders that are on offer.
+/// All sliders, or those that a figure's author has chosen.
 pub(super) fn sliders(app: &AppContext, status: &Status) -> Html {
     let store = app.store();
     let setup = Setup::of(&store.scenario);
     let slider = |parameter: Parameter| {
-        let [first, now, last] = setup.slider_range(parameter).map(|place| place.to_string());
-        // Each move opens another run, and the next move may come before this is rendered again. So these outlast their run.
+        let [first, current, last] = setup.slider_range(parameter).map(|n| n.to_string());
+        // These are no `run_callback`s: each move opens another run, and the next move may come before the next render.
         let oninput = {
             let app = app.clone();
             Callback::from(move |event: InputEvent| {
-                if let Some(place) = platform::changed(&event) {
-                    app.click(Click::Slide(parameter, place));
+                if let Some(position) = platform::changed(&event) {
+                    app.click(Click::Slide(parameter, position));
                 }
             })
         };
-        let owner = app.clone();
+        let touch_app = app.clone();
         let onpointerup = Callback::from(move |event: PointerEvent| {
-            let [first, now, last] = Setup::of(&owner.store().scenario).slider_range(parameter);
-            if let Some(place) = place_under_finger(&event, first, last).filter(|it| *it != now) {
-                owner.click(Click::Slide(parameter, place));
+            let [first, current, last] =
+                Setup::of(&touch_app.store().scenario).slider_range(parameter);
+            if let Some(position) = position_under_finger(&event, first, last)
+                && position != current
+            {
+                touch_app.click(Click::Slide(parameter, position));
             }
         });
-        let written = setup.written(parameter);
+        let value_text = setup.written(parameter);
         html! {
             <div class="slider">
-                <span aria-hidden="true" title={parameter.meaning()}>{ parameter.name() }<b>{ &written }</b></span>
-                <input type="range" min={first} max={last} value={now} aria-label={parameter.name()} aria-valuetext={written.clone()} title={parameter.meaning()} {oninput} {onpointerup}/>
+                <span aria-hidden="true" title={parameter.meaning()}>{ parameter.name() }<b>{ &value_text }</b></span>
+                <input type="range" min={first} max={last} value={current} aria-label={parameter.name()} aria-valuetext={value_text.clone()} title={parameter.meaning()} {oninput} {onpointerup}/>
                 if let Some(fact) = slider_fact(parameter, status, setup, &store.rates) {
                     <small class="fact">{ fact }</small>
                 } else if store.revision > 0 || routing::is_default_playground() {
@@ -50,12 +53,15 @@ pub(super) fn sliders(app: &AppContext, status: &Status) -> Html {
 }
 
 /// The position of a slider at which a finger is lifted. Browsers take a drag over one position for a tap, and Safari ignores taps.
-fn place_under_finger(event: &PointerEvent, first: u32, last: u32) -> Option<u32> {
+fn position_under_finger(event: &PointerEvent, first: u32, last: u32) -> Option<u32> {
     const THUMB_PX: f64 = 18.0;
-    let slider = platform::around(event, "input").filter(|_| event.pointer_type() == "touch")?;
+    if event.pointer_type() != "touch" {
+        return None;
+    }
+    let slider = platform::around(event, "input")?;
     let track = platform::place_of(&slider);
     let thumb_px = THUMB_PX * platform::zoom(&slider);
     let x = f64::from(event.client_x()) - track.left - 0.5 * thumb_px;
-    let share = (x / (track.right - track.left - thumb_px)).clamp(0.0, 1.0);
-    Some(first + (share * f64::from(last - first)).round() as u32)
+    let fraction = (x / (track.right - track.left - thumb_px)).clamp(0.0, 1.0);
+    Some(first + (fraction * f64::from(last - first)).round() as u32)
 }

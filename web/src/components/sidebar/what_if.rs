@@ -1,4 +1,4 @@
-//! What if: a button for each situation. The pressed one ends its situation.
+//! The playground's “What if” buttons, one for each situation (a fault or a conflict). A click on the pressed one ends it.
 
 use app_logic::edit::playground::Click;
 use app_logic::store::RunPicture;
@@ -8,22 +8,21 @@ use yew::prelude::*;
 
 use crate::app::context::AppContext;
 
-/// The situations that the activity can meet.
+/// The situations that are possible in the current activity: the payment, or live traffic.
 pub(super) fn what_if(app: AppContext) -> Html {
     let store = app.store();
     let Some(status) = store.status() else {
         return Html::default();
     };
     let playground = &status.settings;
-    let chosen = (status.chosen).filter(|_| store.picture != RunPicture::AllModes);
-    // A payment begins again without its situation, and a fault that has not struck needs no repair.
-    let end = if playground.activity() == Activity::Live && status.coming.is_none() {
+    // Only a fault that has struck live traffic is repaired. A payment just restarts without its situation.
+    let end_label = if playground.activity() == Activity::Live && status.coming.is_none() {
         tr!(context: "button", "Repair")
     } else {
         tr!(context: "button", "Undo")
     };
     let button = |situation: Situation| {
-        let is_pressed = chosen == Some(situation);
+        let is_pressed = status.chosen == Some(situation) && store.picture != RunPicture::AllModes;
         let next = if is_pressed {
             Situation::NothingFails
         } else {
@@ -31,15 +30,13 @@ pub(super) fn what_if(app: AppContext) -> Html {
         };
         // A slider may have changed the mode since this was rendered.
         let onclick = app.callback(move |app| {
-            app.click(Click::Situation(
-                next,
-                Setup::of(&app.store().scenario).mode,
-            ));
+            let mode = Setup::of(&app.store().scenario).mode;
+            app.click(Click::Situation(next, mode));
         });
         html! {
             <button type="button" aria-pressed={is_pressed.to_string()} {onclick}>
                 { situation.name(playground.setup.mode) }
-                if is_pressed { { " " }<u>{ end }</u> }
+                if is_pressed { { " " }<u>{ end_label }</u> }
             </button>
         }
     };
@@ -47,7 +44,7 @@ pub(super) fn what_if(app: AppContext) -> Html {
     html! {
         <div class="what-if" role="group" aria-label={tr!("What if")}>
             <b aria-hidden="true">{ tr!("What if") }</b>
-            { for situations.filter(|it| *it != Situation::NothingFails).map(button) }
+            { for situations.filter(|situation| *situation != Situation::NothingFails).map(button) }
         </div>
     }
 }

@@ -1,4 +1,4 @@
-//! Tells screen readers what happens; [`app_logic::texts::announcements`] chooses the words.
+//! Announces the events of the run to screen readers. [`app_logic::texts::announcements`] chooses the text.
 
 use app_logic::texts::announcements::{Announcer, Situation, second_run_violation};
 use narration::Caption;
@@ -9,13 +9,13 @@ use yew::prelude::*;
 use crate::app::context::{TickProps, use_ticks};
 use crate::platform;
 
-/// A live region.
+/// A visually hidden ARIA live region.
 #[component]
 pub fn Announce(props: &TickProps) -> Html {
     let app = &use_ticks(&props.app, props.group);
     let announcer = use_mut_ref(Announcer::default);
     let over = app.run().end_reason();
-    let words = app.with_highlighted(|run, index, lit| {
+    let announcement = app.with_highlighted(|run, index, lit| {
         if app.store().live_traffic().is_some() {
             // Nobody could listen to each event of live traffic.
             let Caption { headline, text } = super::caption::at_cursor(app);
@@ -29,28 +29,20 @@ pub fn Announce(props: &TickProps) -> Html {
             over,
             now_ms: platform::now_ms(),
         };
-        let beside = || {
+        let in_second_run = || {
             app.run()
                 .with_second_run(|run, _| second_run_violation(run))?
         };
-        let words = announcer.borrow_mut().words(&situation, beside);
-        if app
-            .run()
-            .episode()
-            .is_none_or(|episode| episode.end != run.now())
-        {
-            return words;
+        let announcement = announcer.borrow_mut().words(&situation, in_second_run);
+        // At the end of the playground's payment, its caption and its result follow.
+        let episode_end = app.run().episode().map(|episode| episode.end);
+        if episode_end != Some(run.now()) {
+            return announcement;
         }
         let Caption { headline, text } =
             playground::caption(&app.run(), lit, app.store().cited_rates());
-        sentences(&[
-            words,
-            headline,
-            text,
-            PaymentResult::of(run)
-                .map(PaymentResult::sentence)
-                .unwrap_or_default(),
-        ])
+        let result = PaymentResult::of(run).map(PaymentResult::sentence);
+        sentences(&[announcement, headline, text, result.unwrap_or_default()])
     });
-    html! { <div class="unseen" role="status" aria-live="polite">{ words }</div> }
+    html! { <div class="unseen" role="status" aria-live="polite">{ announcement }</div> }
 }

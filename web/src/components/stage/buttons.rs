@@ -1,10 +1,10 @@
-//! The buttons on the stage. Each acts with one click, and lets time run.
+//! The one-click buttons on the stage, which inject an event at the cursor: write, read, cut a link, crash a replica.
 //!
-//! Scissors, power buttons and those of an idle person are hidden until the visitor points, tabs or taps. A finger can't
-//! point, so its first tap only shows them.
+//! Buttons for links, power and idle clients are hidden until the user hovers, tabs or taps. A finger can't hover, so its
+//! first tap only reveals them.
 
 use app_logic::scenario_changes::one_click;
-use scene::stage::Button;
+use scene::stage::{Button, Press};
 use wasm_bindgen::JsCast;
 use yew::prelude::*;
 
@@ -13,18 +13,14 @@ use crate::app::context::AppContext;
 use crate::paint::render_shapes;
 use crate::platform;
 use crate::platform::listeners::use_listener;
-use scene::stage::Press;
 
-/// The buttons of a stage.
 #[derive(PartialEq, Properties)]
 pub struct Props {
-    /// Called when one is pressed.
     pub on_press: Callback<Press>,
-    /// The buttons, with their places.
     pub buttons: Vec<Button>,
 }
 
-/// Does what a button says.
+/// Injects a button's event, and resumes a story's playback.
 pub fn press(app: &AppContext, press: Press) {
     app.intervene(&[app.with(|run, _| one_click::entry(run, press))]);
     app.close_overlay();
@@ -38,34 +34,39 @@ pub fn press(app: &AppContext, press: Press) {
 pub fn Buttons(props: &Props) -> Html {
     let is_tapped = use_state_eq(|| false);
     // Whether a finger has just come down on a button that it could not see.
-    let is_blind = use_mut_ref(|| false);
+    let is_revealing_tap = use_mut_ref(|| false);
     {
-        let (is_tapped, is_blind) = (is_tapped.clone(), is_blind.clone());
+        let (is_tapped, is_revealing_tap) = (is_tapped.clone(), is_revealing_tap.clone());
         use_listener(platform::document, "pointerdown", move |event| {
             let pointer = event.unchecked_ref::<PointerEvent>().pointer_type();
-            let taps = |what| {
-                matches!(&*pointer, "touch" | "pen") && platform::around(event, what).is_some()
+            let is_tap_on = |selector| {
+                matches!(&*pointer, "touch" | "pen") && platform::around(event, selector).is_some()
             };
-            is_blind.replace(!*is_tapped && taps(".on-demand, .of-idle:not(.of-playground *)"));
-            is_tapped.set(taps(".stage"));
+            is_revealing_tap
+                .replace(!*is_tapped && is_tap_on(".on-demand, .of-idle:not(.of-playground *)"));
+            is_tapped.set(is_tap_on(".stage"));
         });
     }
-    // What the last click has done, and the same while a double click's second half is under way.
-    let (last_press, first_half) = (use_mut_ref(|| None), use_mut_ref(|| None));
+    // The action of the last click, and that of a double click's first click while its second one is under way.
+    let (last_press, first_click) = (use_mut_ref(|| None), use_mut_ref(|| None));
     {
-        let (last_press, first_half) = (last_press.clone(), first_half.clone());
+        let (last_press, first_click) = (last_press.clone(), first_click.clone());
         use_listener(platform::document, "mousedown", move |event| {
-            let is_second = event.unchecked_ref::<MouseEvent>().detail() == 2;
-            first_half.replace(last_press.take().filter(|_| is_second));
+            let is_second_click = event.unchecked_ref::<MouseEvent>().detail() == 2;
+            let previous = last_press.take();
+            first_click.replace(if is_second_click { previous } else { None });
         });
     }
     let button = |button: &Button| {
-        let (on_press, press, is_blind) = (props.on_press.clone(), button.press, is_blind.clone());
-        let (last_press, first_half) = (last_press.clone(), first_half.clone());
+        let (on_press, press) = (props.on_press.clone(), button.press);
+        let is_revealing_tap = is_revealing_tap.clone();
+        let (last_press, first_click) = (last_press.clone(), first_click.clone());
         let pressed = Callback::from(move |()| {
-            // "Crash" has turned into "Restart" under the pointer.
-            let would_undo = first_half.take().is_some_and(|first: Press| first != press);
-            if !is_blind.take() && !would_undo {
+            // A double click must not undo itself, as it would when "Crash" has turned into "Restart" under the pointer.
+            let would_undo = first_click
+                .take()
+                .is_some_and(|first: Press| first != press);
+            if !is_revealing_tap.take() && !would_undo {
                 last_press.replace(Some(press));
                 on_press.emit(press);
             }

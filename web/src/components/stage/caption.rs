@@ -1,4 +1,4 @@
-//! The sentence above the stage, which says what it shows.
+//! The caption above the stage: a headline and a sentence or two that say what the picture shows at the cursor.
 
 use app_logic::edit::playground::is_at_result;
 use app_logic::store::{PageState, RunPicture};
@@ -20,43 +20,40 @@ pub fn caption(app: &AppContext) -> Html {
     if !store.is_playground() {
         let time = loaded_common().and_then(|common| (common.caption_time)(app));
         let caption = at_cursor(app);
-        let languages = [&caption.headline, &caption.text].map(|it| language_of(app, it));
-        return view(app, caption, time, languages);
+        let languages = [&caption.headline, &caption.text].map(|text| language_of(app, text));
+        return caption_view(app, caption, time, languages);
     }
     if app.is_exam {
         // What happens would give the answer away.
         let headline = app.with(|run, _| playground::ack_rule(run));
-        return view(
-            app,
-            Caption {
-                headline,
-                ..Caption::default()
-            },
-            None,
-            [None, None],
-        );
+        let caption = Caption {
+            headline,
+            ..Caption::default()
+        };
+        return caption_view(app, caption, None, [None, None]);
     }
     let mut caption = at_cursor(app);
-    // The playground has no row for notices, such as what a card has changed. They take the place of the rule, but not of a cause.
+    // The playground has no row for notices, so they go into the caption. They replace its text, unless that explains a result.
     if let Some(notice) = &store.current_notice() {
-        let kept = if is_at_result(&app.run()) {
+        let retained = if is_at_result(&app.run()) {
             &caption.text
         } else {
             playground::arrangement(&store.scenario)
         };
-        caption.text = sentences(&[kept, notice]);
+        caption.text = sentences(&[retained, notice]);
     }
-    view(app, caption, None, [None, None])
+    caption_view(app, caption, None, [None, None])
 }
 
-/// What the picture shows. The first part of the program knows only the words of a payment and of a violation.
+/// The caption at the cursor. The initial chunk has only those of a payment and of a violation, so the others are empty until
+/// the `common` chunk has loaded.
 pub fn at_cursor(app: &AppContext) -> Caption {
     let store = app.store();
-    let is_flowing =
-        store.live_traffic().is_some() && app.with_highlighted(|_, _, lit| lit.is_none());
-    if store.is_playground() && !is_flowing {
-        let mut caption = app.with_highlighted(|_, _, lit| {
-            playground::caption(&store.run, lit, store.cited_rates())
+    let shows_traffic_rates = store.live_traffic().is_some()
+        && app.with_highlighted(|_, _, violation| violation.is_none());
+    if store.is_playground() && !shows_traffic_rates {
+        let mut caption = app.with_highlighted(|_, _, violation| {
+            playground::caption(&store.run, violation, store.cited_rates())
         });
         caption.text = sentences(&[&*caption.text, example_note(&store)]);
         return caption;
@@ -64,7 +61,7 @@ pub fn at_cursor(app: &AppContext) -> Caption {
     loaded_common().map_or_else(Caption::default, |common| (common.caption)(app))
 }
 
-/// Says that the picture is not where the visitor's traffic stands. It is empty if it is.
+/// A note that the picture is a replay or an example, and not the user's own live traffic. Otherwise empty.
 fn example_note(store: &PageState) -> &'static str {
     match (&store.own_round, store.replay) {
         (Some(_), _) => tr!("This is from another run with the same settings."),
@@ -73,11 +70,11 @@ fn example_note(store: &PageState) -> &'static str {
     }
 }
 
-/// The caption of a story, or that of the rates of flowing traffic.
+/// The caption of a story, or the one that reports live traffic's rates.
 pub fn of_story_or_traffic(app: &AppContext) -> Caption {
     let store = app.store();
     let status = store.live_traffic().and_then(|_| store.status());
-    app.with_highlighted(|run, index, lit| match &status {
+    app.with_highlighted(|run, index, violation| match &status {
         Some(_) if store.replay.is_some() && store.playback.is_playing() => Caption {
             headline: tr!("Once more, slowly…").to_owned(),
             text: example_note(&store).to_owned(),
@@ -88,8 +85,10 @@ pub fn of_story_or_traffic(app: &AppContext) -> Caption {
             caption.text = sentences(&[&*caption.text, example_note(&store)]);
             caption
         }),
-        None if store.picture == RunPicture::Diagram => narration::diagram_caption(run, index, lit),
-        None => narration::caption(run, index, lit),
+        None if store.picture == RunPicture::Diagram => {
+            narration::diagram_caption(run, index, violation)
+        }
+        None => narration::caption(run, index, violation),
     })
 }
 
@@ -98,25 +97,27 @@ pub fn language_of(app: &AppContext, shown: &str) -> Option<String> {
     let store = app.store();
     let scenario = &store.branches.first().scenario;
     let tag = of_story(scenario).unwrap_or(ENGLISH);
-    // A headline gets a full stop.
+    // A headline has a full stop added, which the author's text lacks.
     let shown = shown.trim_end_matches('.');
     if shown.is_empty() || tag == language::requested_tag(app) {
         return None;
     }
     let steps = scenario.step_lines();
-    let mut written = [&*scenario.title, &*scenario.story]
+    let mut original_texts = [&*scenario.title, &*scenario.story]
         .into_iter()
         .chain(scenario.narration.iter().map(|line| &*line.say))
         .chain(steps.iter().map(|line| line.say));
-    written.any(|it| it.contains(shown)).then(|| tag.to_owned())
+    original_texts
+        .any(|text| text.contains(shown))
+        .then(|| tag.to_owned())
 }
 
-/// A caption that is not about this moment says so.
-fn view(
+/// Renders a caption. `time` adds a label if the caption is not about the cursor's moment.
+fn caption_view(
     app: &AppContext,
     caption: Caption,
     time: Option<CaptionTime>,
-    [of_headline, of_text]: [Option<String>; 2],
+    [headline_lang, text_lang]: [Option<String>; 2],
 ) -> Html {
     let when = time.map(|time| match time {
         CaptionTime::WholeStory => tr!("The story"),
@@ -130,14 +131,14 @@ fn view(
         <div class={classes!("caption", is_long.then_some("long"))} onclick={pauses_for_words(app)}>
             <div class="words">
                 if let Some(when) = when { <span class="when">{ when }</span> }
-                <h2 lang={of_headline}>{ prose(headline.clone(), AttrValue::default()) }</h2>
-                <p lang={of_text}>{ prose(caption.text.into(), headline) }</p>
+                <h2 lang={headline_lang}>{ prose(headline.clone(), AttrValue::default()) }</h2>
+                <p lang={text_lang}>{ prose(caption.text.into(), headline) }</p>
             </div>
         </div>
     }
 }
 
-/// Pauses when a visitor looks a word up. Otherwise the sentence would be gone when they come back to it.
+/// A click handler that pauses when the user opens a glossary term. Otherwise the sentence would be gone when they return.
 pub fn pauses_for_words(app: &AppContext) -> Callback<MouseEvent> {
     let app = app.clone();
     Callback::from(move |event: MouseEvent| {

@@ -1,4 +1,4 @@
-//! The stage is one Tab stop: its first button. The arrow keys go from there to the others.
+//! Keyboard navigation on the stage. The stage is one Tab stop, its first button, and the arrow keys reach the others.
 
 use wasm_bindgen::JsCast;
 use web_sys::{Element, KeyboardEvent};
@@ -7,7 +7,10 @@ use crate::platform;
 
 /// Moves the focus among the buttons of the stage in which a key is pressed.
 pub fn move_focus(event: &KeyboardEvent) -> Option<()> {
-    let stage = platform::around(event, ".scene").filter(|_| !platform::is_shortcut(event))?;
+    if platform::is_shortcut(event) {
+        return None;
+    }
+    let stage = platform::around(event, ".scene")?;
     let (buttons, focused) = (stage.query_selector_all(".hit").ok()?, platform::focused());
     let button = |index| buttons.get(index).map(JsCast::unchecked_into::<Element>);
     let count = buttons.length();
@@ -15,7 +18,7 @@ pub fn move_focus(event: &KeyboardEvent) -> Option<()> {
     let step = match event.key().as_str() {
         "ArrowRight" | "ArrowDown" => 1,
         "ArrowLeft" | "ArrowUp" => count - 1,
-        // The browser goes on from the Tab stop, and so leaves the stage at once.
+        // The browser then moves back from the first button, and so leaves the stage at once.
         "Tab" if event.shift_key() => {
             platform::focus(button(0));
             return Some(());

@@ -1,4 +1,4 @@
-//! What the signs on the stage and on the time line mean.
+//! The legend in the help dialog: each symbol of the stage and the timeline, with its name and its meaning.
 
 use app_logic::texts::help::{CELLS, COPY, CROSS, CROWNS, MARKS};
 use playback::marks::MarkShape;
@@ -12,21 +12,20 @@ use yew::prelude::*;
 
 use crate::paint::{render_shapes, svg_number};
 
-/// The height of a picture, in pixels.
+/// The size of an icon, in pixels.
 const HEIGHT: f64 = 2.6 * CHIP_RADIUS;
-/// The largest width of a picture, in pixels.
 const WIDTH: f64 = 84.0;
 
 /// The messages that a newcomer sees first.
-const FIRST_MESSAGES: [ChipShape; 4] = [
+const BASIC_MESSAGES: [ChipShape; 4] = [
     ChipShape::Request,
     ChipShape::Replicate,
     ChipShape::Done,
     ChipShape::ReadRequest,
 ];
 
-/// The signs that a newcomer needs, each as a picture with its words.
-pub fn first_signs() -> Html {
+/// The symbols that a newcomer needs.
+pub fn basic_legend() -> Html {
     let cylinder = html! {
         <>
             <path class="disc v2" d="M-15 -8v16a15 4 0 0 0 30 0v-16z"/>
@@ -35,46 +34,46 @@ pub fn first_signs() -> Html {
     };
     html! {
         <dl class="legend">
-            { drawn(cylinder, tr!(context: "sign on the stage", "Cylinder"), tr(COPY)) }
+            { entry(cylinder, tr!(context: "sign on the stage", "Cylinder"), tr(COPY)) }
             { crown(CROWNS[0]) }
             { messages(true) }
         </dl>
     }
 }
 
-/// All other signs.
-pub fn more_signs() -> Html {
+/// All other symbols.
+pub fn extended_legend() -> Html {
     html! {
         <>
         <dl class="legend">
-            for (looks, words, picture) in signs() { { drawn(picture, looks, words) } }
+            for (name, meaning, icon) in mechanism_symbols() { { entry(icon, name, meaning) } }
             { messages(false) }
-            { drawn(html! { <path class="lost" d={glyphs::cross(Point::default(), 0.5 * CHIP_RADIUS)}/> }, tr!(context: "sign on the stage", "Cross"), tr(CROSS)) }
-            for (state, looks, words) in CELLS { { cell(state, tr(looks), tr(words)) } }
+            { entry(html! { <path class="lost" d={glyphs::cross(Point::default(), 0.5 * CHIP_RADIUS)}/> }, tr!(context: "sign on the stage", "Cross"), tr(CROSS)) }
+            for (state, name, meaning) in CELLS { { cell(state, tr(name), tr(meaning)) } }
             { crown(CROWNS[1]) }
         </dl>
         <h3>{ tr!("On the time line") }</h3>
         <dl class="legend">
-            for (shape, looks, up, words) in MARKS { { mark(shape, tr(looks), up, tr(words)) } }
+            for (shape, name, raise_px, meaning) in MARKS { { mark(shape, tr(name), raise_px, tr(meaning)) } }
         </dl>
         </>
     }
 }
 
-fn crown((class, looks, words): (&'static str, &'static str, &'static str)) -> Html {
-    let at = Rect::around(Point::default(), 18.0, 11.0);
-    let picture = html! { <g {class}><path class="crown" d={glyphs::crown(at)}/></g> };
-    drawn(picture, tr(looks), tr(words))
+fn crown((class, name, meaning): (&'static str, &'static str, &'static str)) -> Html {
+    let bounds = Rect::around(Point::default(), 18.0, 11.0);
+    let icon = html! { <g {class}><path class="crown" d={glyphs::crown(bounds)}/></g> };
+    entry(icon, tr(name), tr(meaning))
 }
 
-/// The messages that a newcomer sees first, or the others.
-fn messages(are_first: bool) -> Html {
-    let is_meant = |row: &&LegendRow| FIRST_MESSAGES.contains(&row.flight.shape) == are_first;
-    legend().iter().filter(is_meant).map(message).collect()
+/// The entries of the basic messages, or of all others.
+fn messages(are_basic: bool) -> Html {
+    let is_included = |row: &&LegendRow| BASIC_MESSAGES.contains(&row.flight.shape) == are_basic;
+    legend().iter().filter(is_included).map(message).collect()
 }
 
-/// The signs of waiting, of quorums, of reads and of mechanisms: what each looks like, what it means, and its picture.
-fn signs() -> [(&'static str, &'static str, Html); 9] {
+/// The symbols of waiting, quorums, reads and mechanisms, each as `(name, meaning, icon)`.
+fn mechanism_symbols() -> [(&'static str, &'static str, Html); 9] {
     let outline = |class: &'static str| html! { <rect {class} x="-22" y="-10" width="44" height="20" rx="7"/> };
     let slots = html! {
         <>
@@ -134,42 +133,42 @@ fn signs() -> [(&'static str, &'static str, Html); 9] {
     ]
 }
 
-fn mark(shape: MarkShape, looks: &'static str, up: f64, words: &'static str) -> Html {
+fn mark(shape: MarkShape, name: &'static str, raise_px: f64, meaning: &'static str) -> Html {
     let (class, d) = shape.class_and_path();
-    let transform = format!("translate(0 {})", svg_number(-up));
-    drawn(
+    let transform = format!("translate(0 {})", svg_number(-raise_px));
+    entry(
         html! { <g class="marks" {transform}><path {class} {d}/></g> },
-        looks,
-        words,
+        name,
+        meaning,
     )
 }
 
 fn message(row: &LegendRow) -> Html {
     let class = format!("chip {}", row.flight.class());
-    let all = render_shapes(&row.flight.shapes(CHIP_RADIUS));
-    drawn(html! { <g {class}>{ all }</g> }, row.looks, row.words)
+    let shapes = render_shapes(&row.flight.shapes(CHIP_RADIUS));
+    entry(html! { <g {class}>{ shapes }</g> }, row.looks, row.words)
 }
 
-fn cell(state: CellState, looks: &'static str, words: &'static str) -> Html {
-    let place = Rect::around(Point::default(), 17.0, 17.0);
-    let Rect { x, y, w, h } = place;
+fn cell(state: CellState, name: &'static str, meaning: &'static str) -> Html {
+    let bounds = Rect::around(Point::default(), 17.0, 17.0);
+    let Rect { x, y, w, h } = bounds;
     let class = format!("cell {} v2", state.class());
-    let picture = html! {
+    let icon = html! {
         <>
             <rect {class} x={svg_number(x)} y={svg_number(y)} width={svg_number(w)} height={svg_number(h)} rx={svg_number(0.24 * w)}/>
-            if state == CellState::Discarded { <path class="hatch" d={glyphs::hatch(place)}/> }
+            if state == CellState::Discarded { <path class="hatch" d={glyphs::hatch(bounds)}/> }
         </>
     };
-    drawn(picture, looks, words)
+    entry(icon, name, meaning)
 }
 
-/// A picture, with its origin in the middle, its name for screen readers, and its words.
-fn drawn(picture: Html, looks: &'static str, words: &'static str) -> Html {
-    let view = format!("{} {} {WIDTH} {HEIGHT}", -WIDTH / 2.0, -HEIGHT / 2.0);
+/// A row of the legend. The icon's origin is its centre, and `name` describes the icon to screen readers.
+fn entry(icon: Html, name: &'static str, meaning: &'static str) -> Html {
+    let view_box = format!("{} {} {WIDTH} {HEIGHT}", -WIDTH / 2.0, -HEIGHT / 2.0);
     html! {
         <div>
-            <dt><svg class="scene" viewBox={view} width={svg_number(WIDTH)} height={svg_number(HEIGHT)} role="img" aria-label={looks}>{ picture }</svg></dt>
-            <dd>{ words }</dd>
+            <dt><svg class="scene" viewBox={view_box} width={svg_number(WIDTH)} height={svg_number(HEIGHT)} role="img" aria-label={name}>{ icon }</svg></dt>
+            <dd>{ meaning }</dd>
         </div>
     }
 }

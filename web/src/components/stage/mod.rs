@@ -28,14 +28,14 @@ use yew::prelude::*;
 use crate::app::chunks::{Late, LateView, use_common};
 use crate::app::context::{AppContext, RenderGroup, TickProps, use_ticks};
 use crate::app::player::NextPaint;
-use crate::components::dialogs::menu::Whose;
+use crate::components::dialogs::menu::MenuOwner;
 use crate::components::widgets::after_sliding::after_sliding;
 use crate::components::widgets::per_tick::per_tick;
 use crate::paint::chips::{ChipPainter, Viewport};
 use crate::paint::{render_shapes, svg_number};
 use crate::platform;
 use buttons::Buttons;
-use sight::use_sight;
+use sight::use_picture_size;
 
 /// The stage's painter, which is `None` until the stage is mounted.
 type SharedPainter = Rc<RefCell<Option<ChipPainter>>>;
@@ -63,7 +63,7 @@ fn StoryStage(props: &TickProps) -> Html {
     let chip_layer = use_node_ref();
     let canvas = use_node_ref();
     let painter = use_mut_ref(|| None::<ChipPainter>);
-    let size = use_sight(app, &container);
+    let size = use_picture_size(app, &container);
     use_painter(app, &painter, &chip_layer, &canvas);
     let scene = Rc::new(scene_at_cursor(app, size));
     use_repaint(app, &painter, &scene);
@@ -227,7 +227,7 @@ fn scene_at_cursor(app: &AppContext, size: (f64, f64)) -> Scene {
 /// An open context menu.
 struct Menu {
     /// The node, client, link or message that the menu belongs to.
-    owner: Whose,
+    owner: MenuOwner,
     /// The area of the stage that the menu points at.
     anchor: Rect,
 }
@@ -236,11 +236,11 @@ struct Menu {
 fn current_menu(app: &AppContext, scene: &Scene) -> Option<Menu> {
     match app.store().overlay {
         Overlay::Menu(place) => Some(Menu {
-            owner: Whose::Place(place),
+            owner: MenuOwner::Place(place),
             anchor: actor_anchor(scene, place),
         }),
         Overlay::Link(from, to) => Some(Menu {
-            owner: Whose::Link(from, to),
+            owner: MenuOwner::Link(from, to),
             anchor: wire_anchor(scene, from, to)?,
         }),
         Overlay::Message(seq) => app.with(|run, index| {
@@ -248,7 +248,7 @@ fn current_menu(app: &AppContext, scene: &Scene) -> Option<Menu> {
             let flight = flights.first()?;
             let centre = scene::position(flight, run.now().0 as f64);
             Some(Menu {
-                owner: Whose::Message(seq),
+                owner: MenuOwner::Message(seq),
                 anchor: Rect::around(centre, 2.0 * flight.half_width, 2.0 * flight.half_height),
             })
         }),
@@ -270,11 +270,11 @@ fn wire_anchor(scene: &Scene, from: Place, to: Place) -> Option<Rect> {
 }
 
 /// The Yew key of a menu, so that a menu with another owner is mounted afresh.
-fn menu_key(owner: Whose) -> String {
+fn menu_key(owner: MenuOwner) -> String {
     match owner {
-        Whose::Place(place) => Scene::key(place),
-        Whose::Link(from, to) => format!("{}-{}", Scene::key(from), Scene::key(to)),
-        Whose::Message(seq) => format!("message-{}", seq.0),
+        MenuOwner::Place(place) => Scene::key(place),
+        MenuOwner::Link(from, to) => format!("{}-{}", Scene::key(from), Scene::key(to)),
+        MenuOwner::Message(seq) => format!("message-{}", seq.0),
     }
 }
 
@@ -304,12 +304,12 @@ fn on_click(
             .borrow()
             .as_ref()
             .and_then(|painter| painter.message_at(point));
-        match message.filter(|_| !app.is_read_only()) {
-            Some(seq) => app.show_overlay(Overlay::Message(seq)),
+        match message {
+            Some(seq) if !app.is_read_only() => app.show_overlay(Overlay::Message(seq)),
             // The click has bubbled up from a wire, which has opened its own menu.
-            None if platform::around(&event, ".wires").is_some() => {}
-            None if app.store().overlay == Overlay::None => {}
-            None => app.show_overlay(Overlay::None),
+            _ if platform::around(&event, ".wires").is_some() => {}
+            _ if app.store().overlay == Overlay::None => {}
+            _ => app.show_overlay(Overlay::None),
         }
     })
 }

@@ -16,12 +16,12 @@ use web_sys::Element;
 use yew::prelude::*;
 
 use super::buttons::{self, Buttons};
-use super::sight::use_sight;
+use super::sight::use_picture_size;
 use super::{Menu, hit_target, keys, menu_key, pointer_position, text_alternative, toggled_menu};
 use crate::app::chunks::{Late, LateView};
 use crate::app::context::{AppContext, AppProps, RenderGroup, use_ticks};
 use crate::app::player::NextPaint;
-use crate::components::dialogs::menu::Whose;
+use crate::components::dialogs::menu::MenuOwner;
 use crate::paint::svg_number;
 use crate::paint::traffic::{Layers, TrafficPainter};
 use crate::platform;
@@ -60,10 +60,11 @@ pub fn TrafficStage(props: &AppProps) -> Html {
     let store = app.store();
     let container = use_node_ref();
     let layers = use_memo((), |()| LayerRefs::default());
-    let (width, room) = use_sight(app, &container);
+    let (width, available_height) = use_picture_size(app, &container);
     let promise = store.selection.chosen();
-    let height = room.max(app.with(|run, index| legible_height(run, index, promise, width)));
-    let (size, scrolls) = ((width, height), height > room);
+    let height =
+        available_height.max(app.with(|run, index| legible_height(run, index, promise, width)));
+    let (size, scrolls) = ((width, height), height > available_height);
     let is_measured = width > 0.0;
     let view = View {
         size,
@@ -273,9 +274,9 @@ fn replay(app: &AppContext, violation: usize) {
 /// The menu that is open, if any. It points at its owner's icon, or else at the right edge of the history, which is "now".
 fn current_menu(app: &AppContext, picture: &Picture) -> Option<Menu> {
     let (owner, icon) = match app.store().overlay {
-        Overlay::Menu(place) => (Whose::Place(place), picture.icon(place)),
-        Overlay::Link(from, to) => (Whose::Link(from, to), picture.icon(to)),
-        Overlay::Message(message) => (Whose::Message(message), None),
+        Overlay::Menu(place) => (MenuOwner::Place(place), picture.icon(place)),
+        Overlay::Link(from, to) => (MenuOwner::Link(from, to), picture.icon(to)),
+        Overlay::Message(message) => (MenuOwner::Message(message), None),
         _ => return None,
     };
     let history = picture.layout.past;
@@ -322,14 +323,9 @@ fn ClickTargets(props: &ClickTargetsProps) -> Html {
         let title = app.with(|run, _| Some(run.violations().get(violation)?.promise.title()))?;
         let label = tr!("Watch again: {promise}", promise = tr(title));
         let is_tab_stop = false;
+        let area = area.grown(5.0);
         let on_press = app.run_callback(move |app, ()| replay(app, violation));
-        Some(hit_target(
-            area.grown(5.0),
-            &label,
-            None,
-            is_tab_stop,
-            on_press,
-        ))
+        Some(hit_target(area, &label, None, is_tab_stop, on_press))
     };
     html! {
         <>

@@ -1,4 +1,4 @@
-//! A part of the page that stays as it is while a slider moves. So the stage can follow the slider within one frame.
+//! A wrapper that skips rendering while a slider is dragged, so that the stage can follow the slider within one frame.
 
 use yew::prelude::*;
 
@@ -7,10 +7,10 @@ use crate::app::context::AppContext;
 #[derive(Properties)]
 struct Props {
     app: AppContext,
-    draw: fn(AppContext) -> Html,
+    view: fn(AppContext) -> Html,
 }
 
-/// `draw` is always the same function, so only the context counts.
+/// `view` is always the same function, so only the context counts.
 impl PartialEq for Props {
     fn eq(&self, other: &Self) -> bool {
         self.app.store().is_dragging() || self.app == other.app
@@ -19,10 +19,10 @@ impl PartialEq for Props {
 
 #[component]
 fn AfterSliding(props: &Props) -> Html {
-    (props.draw)(props.app.clone())
+    (props.view)(props.app.clone())
 }
 
-/// Draws a context with `draw`, and draws it again only when no slider moves.
-pub fn after_sliding(app: &AppContext, draw: fn(AppContext) -> Html) -> Html {
-    html! { <AfterSliding app={app.clone()} {draw}/> }
+/// Renders `view`, and renders it again only while no slider is dragged.
+pub fn after_sliding(app: &AppContext, view: fn(AppContext) -> Html) -> Html {
+    html! { <AfterSliding app={app.clone()} {view}/> }
 }

@@ -1,4 +1,4 @@
-//! A text to take elsewhere, with a button that copies it.
+//! A read-only text field with a button that copies it to the clipboard.
 
 use text::tr;
 use web_sys::HtmlTextAreaElement;
@@ -6,16 +6,14 @@ use yew::prelude::*;
 
 use crate::platform;
 
-/// The properties of the field.
 #[derive(PartialEq, Properties)]
 pub struct Props {
-    /// The id of its element.
+    /// The DOM ID of the field.
     pub id: &'static str,
-    /// Its label.
+    /// The label.
     pub name: &'static str,
-    /// Its height in lines.
+    /// The height in lines.
     pub rows: &'static str,
-    /// The text.
     pub text: AttrValue,
 }
 

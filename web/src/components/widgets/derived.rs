@@ -1,4 +1,4 @@
-//! Results that take several runs to derive from the open one. They follow a moment later, so that the picture is first.
+//! Hooks for results that are slow to derive from the open run. They are computed after a delay, so that the picture updates first.
 
 use std::rc::Rc;
 
@@ -10,7 +10,7 @@ use yew::prelude::*;
 use crate::app::context::AppContext;
 use crate::app::player::SLIDER_REST_MS;
 
-/// The result of `derive` for the open run and `input`, once both have stayed for `wait_ms`. Without an input, there is none.
+/// The result of `derive` for the open run and `input`, once both have been unchanged for `wait_ms`. `None` without an input.
 #[hook]
 pub fn use_deferred<I, T, F>(
     app: &AppContext,
@@ -24,26 +24,24 @@ where
     F: Fn(&OpenRun, I) -> T + 'static,
 {
     let (run, last) = (app.run(), use_state(|| None));
-    let known = last.as_ref().and_then(|last| run.accept(last));
-    let result = known
-        .filter(|(of, _)| Some(*of) == input)
+    let cached = last.as_ref().and_then(|last| run.accept(last));
+    let result = cached
+        .filter(|(cached_input, _)| Some(*cached_input) == input)
         .map(|(_, result)| Rc::clone(result));
     let last = last.setter();
     let compute = app.run_callback(move |app, input| {
         let run = app.run();
         last.set(Some(run.tag((input, Rc::new(derive(&run, input))))));
     });
-    use_effect_with(
-        (run.generation, input.filter(|_| result.is_none())),
-        move |(_, missing)| {
-            let timer = missing.map(|input| Timeout::new(wait_ms, move || compute.emit(input)));
-            move || drop(timer)
-        },
-    );
+    let missing = if result.is_none() { input } else { None };
+    use_effect_with((run.generation, missing), move |(_, missing)| {
+        let timer = missing.map(|input| Timeout::new(wait_ms, move || compute.emit(input)));
+        move || drop(timer)
+    });
     result
 }
 
-/// The last result of `derive`, and whether it is that of the open playground.
+/// The last result of `derive` for the playground, and whether it is up to date.
 #[hook]
 pub fn use_derived<T, F>(app: &AppContext, derive: F) -> Option<(Rc<T>, bool)>
 where

@@ -1,4 +1,4 @@
-//! Small controls that know nothing about replication.
+//! Small reusable controls and rendering helpers.
 
 pub mod after_sliding;
 pub mod copy_field;
@@ -6,3 +6,11 @@ pub mod derived;
 pub mod per_tick;
 pub mod slider;
 pub mod text_file;
+
+use yew::{Callback, UseStateHandle};
+
+/// An event handler that flips a boolean state.
+pub fn toggle<E>(state: &UseStateHandle<bool>) -> Callback<E> {
+    let state = state.clone();
+    Callback::from(move |_| state.set(!*state))
+}

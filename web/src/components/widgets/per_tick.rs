@@ -1,4 +1,4 @@
-//! A part of the page that renders at the ticks of a group.
+//! A wrapper that renders a view function during playback, at each tick (periodic update) of a [`RenderGroup`].
 
 use yew::prelude::*;
 
@@ -8,10 +8,10 @@ use crate::app::context::{AppContext, RenderGroup, use_ticks};
 struct Props {
     app: AppContext,
     group: RenderGroup,
-    draw: fn(&AppContext) -> Html,
+    view: fn(&AppContext) -> Html,
 }
 
-/// `draw` is always the same function, so only the context and its moment count.
+/// `view` is always the same function, so only the context and its cursor count.
 impl PartialEq for Props {
     fn eq(&self, other: &Self) -> bool {
         self.app.renders_same(&other.app, self.group)
@@ -20,10 +20,10 @@ impl PartialEq for Props {
 
 #[component]
 fn PerTick(props: &Props) -> Html {
-    (props.draw)(&use_ticks(&props.app, props.group))
+    (props.view)(&use_ticks(&props.app, props.group))
 }
 
-/// Draws a context with `draw`, and draws it again at each tick of a group.
-pub fn per_tick(app: &AppContext, group: RenderGroup, draw: fn(&AppContext) -> Html) -> Html {
-    html! { <PerTick app={app.clone()} {group} {draw}/> }
+/// Renders `view`, and renders it again at each tick of a group.
+pub fn per_tick(app: &AppContext, group: RenderGroup, view: fn(&AppContext) -> Html) -> Html {
+    html! { <PerTick app={app.clone()} {group} {view}/> }
 }

@@ -1,5 +1,6 @@
-//! A slider. If it is live, it acts at each move. Otherwise it acts once, when the visitor releases it. For a browser each
-//! key press is a release, so after a key it then waits for the next one, or until it loses the focus.
+//! A slider that commits its value either at each move, or once when the user releases it.
+//!
+//! Browsers report each key press as a release. So after a key, the commit waits for the next key, or until the focus leaves.
 
 use std::rc::Rc;
 
@@ -8,29 +9,26 @@ use yew::prelude::*;
 
 use crate::platform;
 
-/// How long it waits for the next key.
-const KEYS_MS: u32 = 500;
+/// How long a commit waits for the next key.
+const KEY_DEBOUNCE_MS: u32 = 500;
 
-/// The properties of a slider.
 #[derive(PartialEq, Properties)]
 pub struct Props {
-    /// Its id in the page, for addresses and labels.
+    /// The DOM ID, for URLs and labels.
     pub id: AttrValue,
-    /// Its current place.
+    /// The current position, from `first` to `last`.
     pub value: u32,
-    /// Its first place.
     #[prop_or_default]
     pub first: u32,
-    /// Its last place.
     pub last: u32,
-    /// The text of a place.
-    pub written: Callback<u32, String>,
-    /// Called with its new place.
-    pub on_turn: Callback<u32>,
-    /// Whether it acts while it moves.
+    /// Formats a position.
+    pub value_text: Callback<u32, String>,
+    /// Called with the committed position.
+    pub on_change: Callback<u32>,
+    /// Whether each move is committed.
     #[prop_or_default]
     pub is_continuous: bool,
-    /// The element with its explanation.
+    /// The DOM ID of the explanation.
     #[prop_or_default]
     pub described_by: Option<AttrValue>,
 }
@@ -38,61 +36,57 @@ pub struct Props {
 /// A slider with its value. Its label is elsewhere.
 #[component]
 pub fn Slider(props: &Props) -> Html {
-    let dragged = use_state(|| None::<u32>);
-    let is_by_key = use_mut_ref(|| false);
-    // The place that the visitor has chosen, and the timeout after which the slider acts.
-    let waiting = use_mut_ref(|| None::<(Option<u32>, Timeout)>);
-    let turn = {
-        let (dragged, on_turn, waiting) = (
-            dragged.setter(),
-            props.on_turn.clone(),
-            Rc::downgrade(&waiting),
-        );
+    let preview = use_state(|| None::<u32>);
+    let was_key_pressed = use_mut_ref(|| false);
+    // The position that the keys have chosen, and the timer that commits it.
+    let pending_commit = use_mut_ref(|| None::<(Option<u32>, Timeout)>);
+    let commit = {
+        let (preview, on_change) = (preview.setter(), props.on_change.clone());
+        let pending_commit = Rc::downgrade(&pending_commit);
         Callback::from(move |value: Option<u32>| {
-            drop(waiting.upgrade().map(|waiting| waiting.take()));
-            dragged.set(None);
-            value.into_iter().for_each(|value| on_turn.emit(value));
+            drop(pending_commit.upgrade().map(|slot| slot.take()));
+            preview.set(None);
+            value.into_iter().for_each(|value| on_change.emit(value));
         })
     };
     let oninput = {
-        let (dragged, turn, is_continuous) = (dragged.setter(), turn.clone(), props.is_continuous);
+        let (preview, commit, is_continuous) =
+            (preview.setter(), commit.clone(), props.is_continuous);
         Callback::from(move |event: InputEvent| {
             if is_continuous {
-                turn.emit(platform::changed(&event))
+                commit.emit(platform::changed(&event))
             } else {
-                dragged.set(platform::changed(&event))
+                preview.set(platform::changed(&event))
             }
         })
     };
     let onchange = {
-        let (turn, before, is_continuous) = (turn.clone(), props.value, props.is_continuous);
-        let (is_by_key, waiting) = (is_by_key.clone(), waiting.clone());
+        let (commit, old_value, is_continuous) = (commit.clone(), props.value, props.is_continuous);
+        let (was_key_pressed, pending_commit) = (was_key_pressed.clone(), pending_commit.clone());
         Callback::from(move |event: Event| {
             let value =
-                platform::changed(&event).filter(|value| *value != before && !is_continuous);
-            let turn = turn.clone();
-            if is_by_key.take() {
-                drop(waiting.replace(Some((
-                    value,
-                    Timeout::new(KEYS_MS, move || turn.emit(value)),
-                ))))
+                platform::changed(&event).filter(|value| *value != old_value && !is_continuous);
+            let commit = commit.clone();
+            if was_key_pressed.take() {
+                let timer = Timeout::new(KEY_DEBOUNCE_MS, move || commit.emit(value));
+                pending_commit.replace(Some((value, timer)));
             } else {
-                turn.emit(value)
+                commit.emit(value)
             }
         })
     };
-    // Whatever the visitor does next must use the value that they see.
+    // Whatever the user does next must use the value that they see.
     let onblur = Callback::from(move |_: FocusEvent| {
-        if let Some((value, _)) = waiting.take() {
-            turn.emit(value);
+        if let Some((value, _)) = pending_commit.take() {
+            commit.emit(value);
         }
     });
-    let onkeydown = Callback::from(move |_: KeyboardEvent| *is_by_key.borrow_mut() = true);
-    let value = dragged.unwrap_or(props.value);
-    let written = props.written.emit(value);
+    let onkeydown = Callback::from(move |_: KeyboardEvent| *was_key_pressed.borrow_mut() = true);
+    let value = preview.unwrap_or(props.value);
+    let value_text = props.value_text.emit(value);
     html! {
         <>
-            <output for={props.id.clone()}>{ written.clone() }</output>
+            <output for={props.id.clone()}>{ value_text.clone() }</output>
             <input
                 type="range"
                 id={props.id.clone()}
@@ -100,7 +94,7 @@ pub fn Slider(props: &Props) -> Html {
                 max={props.last.to_string()}
                 step="1"
                 value={value.to_string()}
-                aria-valuetext={written}
+                aria-valuetext={value_text}
                 aria-describedby={props.described_by.clone()}
                 {oninput}
                 {onchange}

@@ -1,4 +1,4 @@
-//! Opening a text file that the visitor has chosen or dropped.
+//! Reads a text file that the user has chosen in a file input, or dropped on the page.
 
 use gloo_events::{EventListener, EventListenerOptions};
 use js_sys::Uint8Array;
@@ -8,29 +8,29 @@ use yew::prelude::*;
 
 use crate::platform;
 
-/// Hears a file's name, and either its bytes or the reason for a refusal. [`app_logic::history_report::text_in`] makes a text of the bytes.
+/// Receives a file's name, and either its bytes or why it was rejected. [`app_logic::history_report::text_in`] decodes the bytes.
 pub type OnFile = Callback<(String, Result<Uint8Array, String>)>;
 
-/// Reads the file that the visitor has just chosen.
-pub fn read_chosen(event: &Event, bytes_max: usize, done: OnFile) {
+/// Reads the file that the user has just chosen.
+pub fn read_chosen(event: &Event, bytes_max: usize, on_file: OnFile) {
     let Some(input) = event.target_dyn_into::<HtmlInputElement>() else {
         return;
     };
     let Some(file) = input.files().and_then(|files| files.get(0)) else {
         return;
     };
-    // The field is emptied, so that the visitor can correct the file and choose it again.
+    // The field is emptied, so that the user can correct the file and choose it again.
     input.set_value("");
-    read(&file, bytes_max, done);
+    read(&file, bytes_max, on_file);
 }
 
 /// Reads a file that is dropped anywhere on the page. The browser would leave the page to show it.
 #[hook]
-pub fn use_dropped_file(bytes_max: usize, done: OnFile) {
+pub fn use_dropped_file(bytes_max: usize, on_file: OnFile) {
     let latest = use_mut_ref(Callback::noop);
-    latest.replace(done);
+    latest.replace(on_file);
     use_effect_with((), move |()| {
-        let hear = move |event: &Event| {
+        let on_drag_event = move |event: &Event| {
             let data = event.unchecked_ref::<DragEvent>().data_transfer();
             let Some(data) = data.filter(|data| data.types().includes(&"Files".into(), 0)) else {
                 return;
@@ -38,14 +38,14 @@ pub fn use_dropped_file(bytes_max: usize, done: OnFile) {
             event.prevent_default();
             // The editor would put the file's text at its cursor.
             event.stop_propagation();
-            let Some(files) = data.files().filter(|_| event.type_() == "drop") else {
+            let ("drop", Some(files)) = (event.type_().as_str(), data.files()) else {
                 return;
             };
-            let done = latest.borrow().clone();
+            let on_file = latest.borrow().clone();
             match (files.get(0), files.length()) {
-                (Some(file), 1) => read(&file, bytes_max, done),
+                (Some(file), 1) => read(&file, bytes_max, on_file),
                 (Some(file), _) => {
-                    done.emit((file.name(), Err("drop one file at a time".to_owned())))
+                    on_file.emit((file.name(), Err("drop one file at a time".to_owned())))
                 }
                 (None, _) => {}
             }
@@ -55,24 +55,25 @@ pub fn use_dropped_file(bytes_max: usize, done: OnFile) {
             ..EventListenerOptions::run_in_capture_phase()
         };
         let listeners = platform::document().map(|page| {
-            ["dragover", "drop"]
-                .map(|name| EventListener::new_with_options(&page, name, options, hear.clone()))
+            ["dragover", "drop"].map(|name| {
+                EventListener::new_with_options(&page, name, options, on_drag_event.clone())
+            })
         });
         move || drop(listeners)
     });
 }
 
-fn read(file: &File, bytes_max: usize, done: OnFile) {
+fn read(file: &File, bytes_max: usize, on_file: OnFile) {
     let name = file.name();
     if file.size() > bytes_max as f64 {
         let most = bytes_max / (1024 * 1024);
         let why = format!("it is too large. At most {most} MiB can be opened here.");
-        return done.emit((name, Err(why)));
+        return on_file.emit((name, Err(why)));
     }
-    platform::read_bytes(file, move |bytes| done.emit((name, Ok(bytes))));
+    platform::read_bytes(file, move |bytes| on_file.emit((name, Ok(bytes))));
 }
 
-/// Why something was refused.
+/// Why an editor's input was rejected.
 #[derive(Clone, PartialEq)]
 pub enum FileError {
     /// What is wrong with the text in the box.
@@ -82,7 +83,7 @@ pub enum FileError {
 }
 
 impl FileError {
-    /// The words for the visitor.
+    /// The message for the user.
     pub fn words(&self) -> String {
         match self {
             FileError::Text(why) => why.clone(),
