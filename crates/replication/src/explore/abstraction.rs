@@ -39,21 +39,23 @@ pub fn with_timer_substitutes(
         (options.shares_leader, "/protocol/shares_leader", false),
         (options.repeats_commits, "/protocol/repeats_commits", false),
     ];
-    let changes = substitutes.into_iter().filter(|(is_needed, ..)| *is_needed);
-    let mut changes = Vec::from_iter(changes.map(|(_, pointer, value)| (pointer, value.into())));
+    let needed = substitutes.into_iter().filter(|(is_needed, ..)| *is_needed);
+    let mut changes = Vec::from_iter(needed.map(|(_, pointer, value)| (pointer, value.into())));
     if options.waits_for_members != MemberWait::Majority
         && bounds.faults != FaultBounds::default()
         && bounds.time_us == 0
     {
         changes.push(("/protocol/waits_for_members", "majority".into()));
     }
-    let changed = (!changes.is_empty())
-        .then(|| scenario.with_all(changes))
-        .and_then(Result::ok);
-    changed.unwrap_or_else(|| scenario.clone())
+    if !changes.is_empty()
+        && let Ok(changed) = scenario.with_all(changes)
+    {
+        return changed;
+    }
+    scenario.clone()
 }
 
-/// The scenario without its own times. The search chooses when a client begins a step, when a message arrives, and when
+/// Removes the scenario's waits and lags. The search chooses when a client begins a step, when a message arrives, and when
 /// a follower applies a write.
 pub fn without_times(scenario: &Scenario, bounds: &Bounds) -> Scenario {
     let mut timeless = scenario.clone();
@@ -83,11 +85,11 @@ pub fn without_times(scenario: &Scenario, bounds: &Bounds) -> Scenario {
 pub fn applying_is_an_action(scenario: &Scenario, bounds: &Bounds) -> bool {
     let (structure, settings) = (&scenario.structure, &scenario.settings);
     let lag = &settings.network.lag;
-    let is_long = |delay: &Delay| delay.seldom_more_us() > 0;
+    let is_nonzero = |delay: &Delay| delay.seldom_more_us() > 0;
     // If the scenario does not say where the lag arises, a lag in sending may also be a lag in applying.
     let takes_time = settings.apply_us > 0
-        || is_long(&lag.unapplied)
-        || is_long(&lag.unsent) && !lag.is_known
+        || is_nonzero(&lag.unapplied)
+        || is_nonzero(&lag.unsent) && !lag.is_known
         || lag.spikes.is_some();
     if structure.kind != ProtocolKind::SingleLeader {
         return takes_time && structure.conflicts == Conflicts::Refuse;

@@ -1,4 +1,5 @@
-//! Breadth-first search over the representatives of a model's orbits.
+//! Breadth-first search over a model's states. Of each orbit (states that are [symmetric](super::symmetry) to each other),
+//! it visits one representative.
 //!
 //! States get their ids in the order of discovery. So the visited set is also the queue: the frontier is the states
 //! from the id `next` on.
@@ -24,7 +25,7 @@ pub struct Bfs<R: Replica> {
     orbit_sizes: Vec<u8>,
     /// How many states the representatives stand for: the sum of the orbit sizes.
     states: u32,
-    /// How many of those have been expanded. [`Progress::visited`] reports this.
+    /// How many of `states` have been expanded. [`Progress::visited`] reports this.
     expanded: u32,
     /// The pairs of processes that are known not to be interchangeable. Each has caused one restart.
     asymmetric: Vec<ProcessPair>,
@@ -49,7 +50,7 @@ pub enum SearchEnd {
     Broken(u32),
     /// The frontier is empty.
     Exhausted,
-    /// It reached a limit.
+    /// The search reached a limit.
     Stopped(Limit),
 }
 
@@ -176,12 +177,12 @@ impl<R: Replica> Bfs<R> {
         is_full.then_some(SearchEnd::Stopped(Limit::Memory))
     }
 
-    /// Ends it at this limit, unless it has ended.
+    /// Ends the search at this limit, unless it has ended.
     pub fn stop_at(&mut self, limit: Limit) {
         self.end.get_or_insert(SearchEnd::Stopped(limit));
     }
 
-    /// How it ended, if it has.
+    /// How the search ended, if it has.
     pub fn end(&self) -> Option<SearchEnd> {
         self.end
     }
@@ -199,7 +200,6 @@ impl<R: Replica> Bfs<R> {
         (self.parents, self.orbit_sizes) = (Vec::new(), Vec::new());
     }
 
-    /// How far it has got.
     pub fn progress(&self) -> Progress {
         Progress {
             states: self.states,
@@ -211,7 +211,7 @@ impl<R: Replica> Bfs<R> {
         }
     }
 
-    /// Its memory use in bytes, as an estimate.
+    /// The memory use in bytes, as an estimate.
     pub fn bytes(&self) -> usize {
         let parents = self.parents.capacity() * size_of::<u32>();
         self.representatives.bytes() + parents + self.orbit_sizes.capacity() + self.model.bytes()

@@ -1,4 +1,4 @@
-//! What a search may use, how far it goes, and what it can look for.
+//! The bounds of a search (faults, timers, states, memory), and the checks that reject unsupported scenarios.
 
 use std::error::Error;
 use std::fmt::{self, Display};
@@ -10,13 +10,13 @@ use crate::primitives::ids::{Change, OpId};
 use crate::promise::Promise;
 use crate::scenario::{ClientOperation, Does, Promotion, ProtocolKind, ReadPolicy, Scenario};
 
-/// The most ways to choose replicas for all steps together, if results are listed. The run of each result needs a seed
-/// that draws its choices, and it takes about that many tries to find one.
+/// The maximum number of routes (ways to choose replicas for all steps together) if results are listed. Replaying a result
+/// needs a seed that draws its route, and it takes about that many tries to find one.
 const ROUTES_MAX: u64 = 100_000;
 /// The limit for a game, which needs such a seed after each move.
 const GAME_ROUTES_MAX: u64 = 5_000;
 
-/// What a search may use, and how far it goes.
+/// The faults and timers that a search explores, and its resource limits.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Bounds {
     /// The faults that may happen.
@@ -102,7 +102,7 @@ pub(super) fn check(
     let target = target.into();
     let reject = |why: String| Err(Refused(why));
     let options = &scenario.settings.options;
-    let variants = [
+    let unsupported = [
         (options.chain, "chain"),
         (options.not_applying != 0, "not_applying"),
         (scenario.delivers_causally(), "causal_delivery"),
@@ -111,7 +111,7 @@ pub(super) fn check(
             "last_to_arrive",
         ),
     ];
-    if let Some((_, name)) = variants.iter().find(|(is_on, _)| *is_on) {
+    if let Some((_, name)) = unsupported.iter().find(|(is_on, _)| *is_on) {
         return reject(format!(
             "a search can't have /protocol/{name}. A survey can try it under many seeds"
         ));
@@ -179,9 +179,9 @@ pub(super) fn check(
         ));
     }
     let structure = &scenario.structure;
-    let elects =
+    let has_elections =
         structure.kind == ProtocolKind::SingleLeader && structure.promotion == Promotion::Majority;
-    if bounds.faults.elections > 0 && !elects {
+    if bounds.faults.elections > 0 && !has_elections {
         return reject("elections need one leader, and promotion by majority. With a failover manager, use --crashes and --timers-ms".to_owned());
     }
     if bounds.faults.elections > 0 && bounds.time_us > 0 {
@@ -192,7 +192,7 @@ pub(super) fn check(
 
 /// Rejects what a search supports, but a game can't show.
 pub(super) fn check_game(scenario: &Scenario, bounds: &Bounds) -> Result<(), Refused> {
-    let routes = routes(scenario, bounds);
+    let routes = route_count(scenario, bounds);
     if routes > GAME_ROUTES_MAX {
         return Err(Refused(format!(
             "the steps can choose their replicas in {routes} ways, and a puzzle allows {GAME_ROUTES_MAX}. Use fewer reads, or name their replicas with ask"
@@ -205,8 +205,8 @@ pub(super) fn check_game(scenario: &Scenario, bounds: &Bounds) -> Result<(), Ref
     }
 }
 
-/// In how many ways all steps together can choose their replicas.
-fn routes(scenario: &Scenario, bounds: &Bounds) -> u64 {
+/// The number of ways in which all steps together can choose their replicas.
+fn route_count(scenario: &Scenario, bounds: &Bounds) -> u64 {
     let choices = |op: OpId| u64::from(draws::choices(scenario, bounds, op.client, op.number));
     (scenario.step_ops().map(choices)).fold(1, u64::saturating_mul)
 }
@@ -214,14 +214,15 @@ fn routes(scenario: &Scenario, bounds: &Bounds) -> u64 {
 /// Rejects scenarios with values that the history can't track for this target, or with too many routes to list results.
 fn check_values(scenario: &Scenario, target: SearchTarget, bounds: &Bounds) -> Result<(), String> {
     let has_write = |predicate: fn(Change) -> bool| {
-        let mut steps = scenario.client_ids().flat_map(|it| scenario.steps_of(it));
-        steps.any(|step| matches!(step.act.deed, ClientOperation::Write(_, it) if predicate(it)))
+        let steps = scenario.client_ids().flat_map(|id| scenario.steps_of(id));
+        let mut operations = steps.map(|step| step.act.deed);
+        operations.any(|op| matches!(op, ClientOperation::Write(_, change) if predicate(change)))
     };
-    let calls = has_write(|change| matches!(change, Change::Call(_)));
-    let routes = routes(scenario, bounds);
+    let has_call = has_write(|change| matches!(change, Change::Call(_)));
+    let routes = route_count(scenario, bounds);
     let has_many_leaders = scenario.structure.kind == ProtocolKind::MultiLeader;
     match target {
-        SearchTarget::Results if calls => Err(
+        SearchTarget::Results if has_call => Err(
             "a list of results can't have a write with call: its value depends on time or chance"
                 .to_owned(),
         ),
@@ -229,7 +230,7 @@ fn check_values(scenario: &Scenario, target: SearchTarget, bounds: &Bounds) -> R
             "the steps can choose their replicas in {routes} ways, and a list of results allows {ROUTES_MAX}. Use fewer reads, or name their replicas with ask"
         )),
         SearchTarget::Broken(Promise::Sequential)
-            if calls
+            if has_call
                 || has_many_leaders && has_write(|change| !matches!(change, Change::Set(_))) =>
         {
             Err(

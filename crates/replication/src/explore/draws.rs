@@ -9,7 +9,7 @@ use crate::primitives::rng::{ClientChoice, DrawAddress, Rng};
 use crate::protocol::routing;
 use crate::scenario::{ClientOperation, ProtocolKind, ReadPolicy, ReadsSentTo, Scenario, When};
 
-/// A draw, and the result that it should have.
+/// A random draw, and the replica that it must pick.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ForcedDraw {
     address: DrawAddress,
@@ -71,11 +71,11 @@ pub fn partitions(scenario: &Scenario, op: OpId) -> Vec<PartitionId> {
     partitions
 }
 
-/// The draws of a step that choose a replica.
+/// The addresses of the random draws with which a step chooses its replicas.
 fn addresses(scenario: &Scenario, op: OpId) -> Vec<DrawAddress> {
     let (structure, policy) = (&scenario.structure, scenario.settings.reads);
     let steps = scenario.steps_of(op.client);
-    let reads = |number: usize| matches!(steps[number].act.deed, ClientOperation::Read(_));
+    let is_read = |number: usize| matches!(steps[number].act.deed, ClientOperation::Read(_));
     let number = op.number as usize;
     if number >= steps.len() || structure.proxy().is_some() {
         return Vec::new();
@@ -83,8 +83,8 @@ fn addresses(scenario: &Scenario, op: OpId) -> Vec<DrawAddress> {
     let is_random = match structure.kind {
         ProtocolKind::Leaderless => true,
         // A client chooses where it sticks at its first step, even if that goes to the leader.
-        ProtocolKind::SingleLeader if policy == ReadPolicy::Sticky => (0..steps.len()).any(reads),
-        _ => reads(number) && policy != ReadPolicy::Leader,
+        ProtocolKind::SingleLeader if policy == ReadPolicy::Sticky => (0..steps.len()).any(is_read),
+        _ => is_read(number) && policy != ReadPolicy::Leader,
     };
     match policy {
         ReadPolicy::Sticky if is_random && number == 0 => vec![sticky_address(op.client)],

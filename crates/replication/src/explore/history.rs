@@ -1,7 +1,7 @@
 //! The history: what has happened so far, as far as the promise depends on it. It is a component of each state, like a
 //! history variable in TLA+, so that checking a promise is checking an invariant.
 //!
-//! It has no times, and keeps an order only if the promise needs it, so that many paths lead to the same state. The
+//! A history has no times, and keeps an order only if the promise needs it, so that many paths lead to the same state. The
 //! ordinary monitor checks each distinct history once, on trace records that are reconstructed from it.
 
 use smallvec::SmallVec;
@@ -24,7 +24,7 @@ use crate::scenario::{
 };
 use crate::trace::{Action, Kind, Outcome, Record, Seq};
 
-/// The largest number of operations in a search: one bit for each.
+/// The largest number of operations in a search. A set of operations is a `u32` with one bit for each.
 pub const OPERATIONS_MAX: usize = 32;
 
 /// The searchable promises that a single key can break. They are listed first.
@@ -36,7 +36,7 @@ pub static SINGLE_KEY_PROMISES: [Promise; 5] = [
     Promise::OneLeaderAtATime,
 ];
 
-/// The facts that a promise can depend on. The [`Projection`] decides which of them are recorded.
+/// The events that a promise can depend on. The [`Projection`] decides which of them are recorded.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct History {
     /// What clients did and saw.
@@ -60,7 +60,6 @@ enum AckEpoch {
     Stale,
 }
 
-/// An operation of a client.
 #[derive(Clone, Debug, PartialEq)]
 struct Operation {
     action: Action,
@@ -115,13 +114,12 @@ impl HistoryChecker {
             _ => SystemClass::Any,
         };
         let is_supported =
-            |promise: &Promise| promise.search().is_some_and(|it| it.system <= class);
+            |promise: &Promise| promise.search().is_some_and(|needs| needs.system <= class);
         let mut all: Vec<Promise> = Promise::all().filter(is_supported).collect();
         all.sort_by_key(|promise| !SINGLE_KEY_PROMISES.contains(promise));
         all
     }
 
-    /// A checker for one target.
     pub fn new(target: SearchTarget, scenario: &Scenario) -> Self {
         let mut count = 0;
         let operations_before = scenario.clients.iter().map(|client| {
@@ -150,13 +148,12 @@ impl HistoryChecker {
         }
     }
 
-    /// Whether the search lists results.
     pub fn lists_results(&self) -> bool {
         self.projection == Projection::Values
     }
 
-    /// Whether it matters that the requests of one read arrive at different times. A read has several if its keys are in
-    /// several partitions, or if a replica sends it on to the leader.
+    /// Whether the target depends on whether the requests of one read arrive at different times. A read has
+    /// several requests if its keys are in several partitions, or if a replica sends it on to the leader.
     pub fn depends_on_request_delays(&self) -> bool {
         let scenario = &self.scenario;
         let spans_partitions =
@@ -182,10 +179,8 @@ impl HistoryChecker {
                 continue;
             };
             for key in keys.iter() {
-                let got = history
-                    .operations
-                    .get(op)
-                    .map_or(Got::Skipped, |it| it.got(key));
+                let operation = history.operations.get(op);
+                let got = operation.map_or(Got::Skipped, |operation| operation.got(key));
                 results.push(ReadResult { op, key, got });
             }
         }
@@ -194,7 +189,8 @@ impl HistoryChecker {
 
     /// What each read has returned in a run of the ordinary engine, up to its cursor.
     pub fn reads_in(&self, run: &dyn Run) -> Vec<ReadResult> {
-        let kinds = run.records()[..run.happened()].iter().map(|it| it.kind);
+        let records = &run.records()[..run.happened()];
+        let kinds = records.iter().map(|record| record.kind);
         let kinds: Vec<Kind> = kinds.filter(|kind| self.is_relevant(kind)).collect();
         self.reads(&self.extend(&History::default(), &kinds))
     }
@@ -350,8 +346,8 @@ impl HistoryChecker {
         let records = self.records(history);
         let mut rest = &records[..];
         while let [first, others @ ..] = rest {
-            let more = others.iter().take_while(|other| belongs(first, other));
-            let (group, later) = rest.split_at(1 + more.count());
+            let related = others.iter().take_while(|other| belongs(first, other));
+            let (group, later) = rest.split_at(1 + related.count());
             counters.observe(group);
             counters.settle();
             rest = later;
@@ -430,7 +426,7 @@ impl HistoryChecker {
 impl Operation {
     /// What a read returned for one of its keys.
     fn got(&self, key: KeyId) -> Got {
-        let saw = self.saw.iter().filter(|(of, _)| *of == key);
+        let saw = self.saw.iter().filter(|(other, _)| *other == key);
         match self.outcome {
             Some(Outcome::Answered) => Got::Values(sorted(saw.map(|(_, held)| held.value))),
             Some(Outcome::Refused | Outcome::PositionLost) => Got::Refused,
@@ -449,7 +445,6 @@ impl History {
         ended.fold(0, |bits, (op, _)| bits | 1 << checker.operation_index(op))
     }
 
-    /// Records that a leader acknowledged a write.
     fn record_acknowledgement(&mut self, partition: PartitionId, epoch: u32) {
         let highest = self
             .acknowledgements

@@ -17,7 +17,6 @@ pub struct Interner<T> {
 }
 
 impl<T: Debug + PartialEq> Interner<T> {
-    /// An empty table.
     pub fn new() -> Self {
         Interner {
             values: Vec::new(),
@@ -53,17 +52,17 @@ impl<T> Interner<T> {
         &self.values[id as usize]
     }
 
-    /// How many values there are.
     pub fn len(&self) -> usize {
         self.values.len()
     }
 
-    /// Its memory use in bytes, without what the values own.
+    /// The memory use in bytes, without what the values own.
     pub fn bytes(&self) -> usize {
         self.values.capacity() * size_of::<T>() + self.table.bytes()
     }
 }
 
+/// Hashes formatted text without allocating it.
 struct TextHash(SipHasher13);
 
 impl Write for TextHash {
@@ -82,7 +81,6 @@ pub struct StateSet {
 }
 
 impl StateSet {
-    /// An empty set for states of this length.
     pub fn new(state_len: usize) -> Self {
         StateSet {
             state_len,
@@ -109,12 +107,11 @@ impl StateSet {
         &self.slots[id as usize * self.state_len..][..self.state_len]
     }
 
-    /// The number of states.
     pub fn len(&self) -> usize {
         self.slots.len() / self.state_len
     }
 
-    /// Its memory use in bytes.
+    /// The memory use in bytes.
     pub fn bytes(&self) -> usize {
         self.slots.capacity() * size_of::<u32>() + self.table.bytes()
     }
@@ -128,7 +125,6 @@ pub struct MemoIndex<const N: usize> {
 }
 
 impl<const N: usize> MemoIndex<N> {
-    /// An empty table.
     pub fn new() -> Self {
         MemoIndex {
             keys: Vec::new(),
@@ -150,7 +146,7 @@ impl<const N: usize> MemoIndex<N> {
         index
     }
 
-    /// Its memory use in bytes.
+    /// The memory use in bytes.
     pub fn bytes(&self) -> usize {
         self.keys.capacity() * size_of::<[u32; N]>() + self.table.bytes()
     }
@@ -198,6 +194,7 @@ impl IdTable {
     }
 
     fn insert(&mut self, hash: u64, id: u32) {
+        // The load factor stays at or below 3/4.
         if (self.used + 1) * 4 > self.slots.len() * 3 {
             self.grow();
         }

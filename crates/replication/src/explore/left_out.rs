@@ -38,11 +38,12 @@ impl LeftOut {
     pub fn of(scenario: &Scenario, bounds: &Bounds) -> Vec<LeftOut> {
         let (settings, network) = (&scenario.settings, &scenario.settings.network);
         let is_leaderless = scenario.structure.kind == ProtocolKind::Leaderless;
-        let crashes = bounds.faults.crashes > 0;
-        let certifies = scenario.structure.conflicts == Conflicts::Refuse;
-        let has_heartbeats = scenario.structure.kind == ProtocolKind::SingleLeader || certifies;
+        let may_crash = bounds.faults.crashes > 0;
+        let refuses_conflicts = scenario.structure.conflicts == Conflicts::Refuse;
+        let has_heartbeats =
+            scenario.structure.kind == ProtocolKind::SingleLeader || refuses_conflicts;
         let needs_heartbeats = bounds.faults != FaultBounds::default() || bounds.time_us > 0;
-        let all = [
+        let candidates = [
             (LeftOut::Timeouts, true),
             (LeftOut::Heartbeats, has_heartbeats && needs_heartbeats),
             (LeftOut::Script, !scenario.script.is_empty()),
@@ -59,14 +60,14 @@ impl LeftOut {
             ),
             (
                 LeftOut::NoticedCrashes,
-                crashes && scenario.settings.options.notice_crashes,
+                may_crash && scenario.settings.options.notice_crashes,
             ),
         ];
-        let all = all.into_iter().filter(|(_, is_there)| *is_there);
-        all.map(|(left_out, _)| left_out).collect()
+        let applicable = candidates.into_iter().filter(|(_, applies)| *applies);
+        applicable.map(|(left_out, _)| left_out).collect()
     }
 
-    /// Whether it happens after some time, so that a search with timers has the first part of it.
+    /// Whether timers cause this behaviour. A search with timers covers it up to [`Bounds::time_us`].
     pub(super) fn needs_timers(self) -> bool {
         matches!(
             self,

@@ -1,6 +1,6 @@
 //! An explicit-state model checker: it tries every order of events within [`Bounds`].
 //!
-//! It runs the ordinary replicas and clients, and replaces only the engine around them. It tries every order in which
+//! The checker runs the ordinary replicas and clients, and replaces only the engine around them. It tries every order in which
 //! messages arrive, followers apply writes, clients begin their steps, and the allowed faults happen. [`Search`] looks
 //! for a shortest counterexample to a promise (a consistency guarantee), and [`OutcomeSearch`] lists all possible
 //! results. An answer names what the model [leaves out](LeftOut).

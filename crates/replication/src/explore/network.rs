@@ -156,7 +156,7 @@ impl NetworkInterner {
         network
     }
 
-    /// Its memory use in bytes.
+    /// The memory use in bytes.
     pub fn bytes(&self) -> usize {
         let ids = self.offsets.capacity()
             + self.messages.capacity()

@@ -38,7 +38,7 @@ const RANDOM_WALKS: u32 = 200;
 /// }"#)?;
 /// let mut outcomes = OutcomeSearch::new(&scenario, Bounds::default())?;
 /// while !outcomes.advance(1_000).is_over {}
-/// let finals = outcomes.finals().iter().map(|it| it.result[0].text(&scenario.names));
+/// let finals = outcomes.finals().iter().map(|possible| possible.result[0].text(&scenario.names));
 /// assert_eq!(finals.collect::<Vec<_>>(), ["11", "20", "21", "22"]);
 /// assert!(outcomes.is_complete());
 /// # Ok::<(), Box<dyn std::error::Error>>(())
@@ -57,9 +57,9 @@ pub struct OutcomeSearch {
 #[derive(Clone, Debug, PartialEq)]
 #[non_exhaustive]
 pub struct Possible<T> {
-    /// Its parts. All results of one list have the same reads or keys, in the same order.
+    /// One entry for each read or key. All results of one list have the same reads or keys, in the same order.
     pub result: Vec<T>,
-    /// The run. It has the result at [`Found::at`].
+    /// A run that has the result at [`Found::at`].
     pub run: Found,
 }
 
@@ -75,8 +75,8 @@ struct ResultLists {
 }
 
 impl OutcomeSearch {
-    /// The most results in each of the two lists.
-    pub const MOST: usize = 1_000;
+    /// The maximum number of results in each of the two lists.
+    pub const RESULTS_MAX: usize = 1_000;
 
     /// A search that has seen only the start.
     ///
@@ -123,7 +123,7 @@ impl OutcomeSearch {
 
     /// Ends the search, unless it is over.
     ///
-    /// A breadth-first search tries short runs first, so it may not have seen the end of any. That is why it now makes
+    /// A breadth-first search tries short runs first, so it may not have seen the end of any. This therefore makes
     /// some random walks to the end of a run, and lists their results too.
     pub fn stop(&mut self) {
         if let Some(mut collector) = self.collector.take() {
@@ -159,7 +159,7 @@ impl OutcomeSearch {
         &self.lists.finals
     }
 
-    /// The limit that has stopped it. More than [`OutcomeSearch::MOST`] results count as [`Limit::Memory`].
+    /// The limit that has stopped the search. More than [`OutcomeSearch::RESULTS_MAX`] results count as [`Limit::Memory`].
     pub fn limit(&self) -> Option<Limit> {
         self.limit
     }
@@ -183,7 +183,7 @@ impl OutcomeSearch {
     }
 }
 
-/// A part of a result.
+/// An entry of a result: a [`ReadResult`] or a [`FinalValue`].
 trait ResultPart: PartialEq + Sized {
     /// The key by which results are sorted. The initial value of a key comes first, because it is the oldest.
     fn sort_key(&self, scenario: &Scenario) -> impl Ord;
@@ -238,7 +238,7 @@ impl ResultLists {
         }) else {
             return;
         };
-        if list.len() == OutcomeSearch::MOST {
+        if list.len() == OutcomeSearch::RESULTS_MAX {
             self.is_full = true;
         } else if let Some(run) = run(&result, self) {
             T::list(self).0.insert(index, Possible { result, run });
@@ -294,7 +294,10 @@ impl<R: Replica> Collector<R> {
                 self.witness(origin, lists, &|run| checker.reads_in(run) == reads)
             });
         }
-        if let Some(finals) = finals.filter(|_| self.bfs.restarts() == restarts) {
+        // A restart while the reads were replayed has invalidated the ids of states.
+        if let Some(finals) = finals
+            && self.bfs.restarts() == restarts
+        {
             lists.add(finals, |finals, lists| {
                 let structure = &lists.scenario.structure;
                 let has_result = |run: &dyn Run| FinalValue::of(&run.nodes(), structure) == finals;
@@ -314,15 +317,9 @@ impl<R: Replica> Collector<R> {
             Origin::Representative(id) => self.bfs.path_to(id)?,
             Origin::Actions(actions) => self.bfs.path_of(actions),
         };
-        let (scenario, model) = (&lists.scenario, &self.bfs.model);
-        let found = replay_with_check(
-            scenario,
-            model,
-            &path,
-            SearchTarget::Results,
-            &lists.bounds,
-            has_result,
-        );
+        let (scenario, bounds, model) = (&lists.scenario, &lists.bounds, &self.bfs.model);
+        let target = SearchTarget::Results;
+        let found = replay_with_check(scenario, model, &path, target, bounds, has_result);
         Some(found)
     }
 

@@ -1,7 +1,7 @@
 //! The local states of processes: nodes with their disks, and clients. Each handles one input at a time, and returns
 //! its effects as an [`Output`].
 //!
-//! They wrap the ordinary replicas and clients. But their environment is simpler than the engine's
+//! Processes wrap the ordinary replicas and clients. But their environment is simpler than the engine's
 //! [`World`](crate::engine::world::World): handling an input takes no time, and a disk has written everything before
 //! the next input.
 
@@ -40,7 +40,6 @@ pub struct Environment {
 }
 
 impl Environment {
-    /// The environment for a scenario.
     pub fn new(scenario: &Scenario, bounds: Bounds) -> Self {
         let scenario = without_times(scenario, &bounds);
         let (mut steps_before, mut count) = (Vec::new(), 0);
@@ -101,7 +100,7 @@ impl Environment {
 /// When a timer fires, or `None` if that is after the time bound `time_us`.
 fn deadline(now: ModelTime, after_us: u64, time_us: u64) -> Option<u32> {
     let due_us = u64::from(now.at_us).saturating_add(after_us);
-    u32::try_from(due_us).ok().filter(|_| due_us <= time_us)
+    (due_us <= time_us).then(|| u32::try_from(due_us).ok())?
 }
 
 /// The time of a state. It stands still until a timer fires.
@@ -155,7 +154,7 @@ impl<M: Message> Envelope<M> {
         })
     }
 
-    /// Whether it is a client's request to write, which makes the receiver assign a timestamp.
+    /// Whether this is a client's request to write, which makes the receiver assign a timestamp.
     pub fn is_write_request(&self) -> bool {
         matches!(
             &self.payload,
@@ -182,7 +181,7 @@ pub enum Payload<M> {
 #[derive(Debug)]
 pub struct Output<M> {
     pub sent: Vec<Envelope<M>>,
-    /// The trace records that it produced.
+    /// The trace records that the process produced.
     pub observations: Vec<Kind>,
     /// When the timers that it set will fire, in microseconds.
     pub timers: Vec<u32>,
@@ -198,6 +197,10 @@ impl<M> Output<M> {
             timers: Vec::new(),
             applying: None,
         }
+    }
+
+    fn send(&mut self, from: Place, to: Place, payload: Payload<M>) {
+        self.sent.push(Envelope { from, to, payload });
     }
 }
 
@@ -223,9 +226,9 @@ pub enum NodeInput<M> {
     Restart,
     Crash,
     Timer,
-    /// It applies the oldest writes of a partition that wait for that.
+    /// The replica applies the oldest unapplied writes of a partition.
     ApplyWrites(PartitionId),
-    /// It starts an election, as if it had not heard from its leader for too long.
+    /// The replica starts an election, as if it had not heard from its leader for too long.
     StartElection,
     Request(Request),
     Message(NodeId, M),
@@ -262,43 +265,18 @@ impl<R: Replica> NodeState<R> {
         now: ModelTime,
         environment: &mut Environment,
     ) -> Output<R::Message> {
-        let mut output = Output::empty();
-        let (structure, settings) = (
-            &environment.scenario.structure,
-            &environment.scenario.settings,
-        );
-        let (time_us, options) = (
-            environment.bounds.time_us,
-            &environment.scenario.settings.options,
-        );
-        let has_clock =
-            R::minds_clock(&environment.horizon()) || time_us > 0 && options.minds_silence();
+        let scenario = &environment.scenario;
+        let (structure, settings) = (&scenario.structure, &scenario.settings);
+        let time_us = environment.bounds.time_us;
+        let has_clock = R::minds_clock(&environment.horizon())
+            || time_us > 0 && settings.options.minds_silence();
         match input {
-            NodeInput::Crash => {
-                self.replica = None;
-                self.timers.clear();
-                self.applying.clear();
-                let (node, disk_lost) = (id, false);
-                output.observations.push(Kind::Crashed { node, disk_lost });
-                return output;
-            }
+            NodeInput::Crash => return self.crash(id),
             NodeInput::Restart => {
-                self.replica = Some(R::recover(id, structure, settings, &self.disk));
+                self.replica = Some(R::recover(id, structure, settings, &self.disk))
             }
             _ => {}
         }
-        let timer = match input {
-            NodeInput::Timer => {
-                let next = self.timers.iter().min_by_key(|(_, due_us)| **due_us);
-                let next = next.map(|(timer, _)| timer);
-                if let Some(timer) = next {
-                    self.timers.remove(timer);
-                }
-                next
-            }
-            NodeInput::ApplyWrites(partition) => take_oldest(&mut self.applying, partition),
-            _ => None,
-        };
         let (mut effects, faults) = (Vec::new(), Faults::default());
         let mut ctx = Ctx {
             now: if has_clock { now.local() } else { LocalTime(0) },
@@ -308,21 +286,58 @@ impl<R: Replica> NodeState<R> {
             waits: Waits::new(SimTime(now.at_us.into()), &environment.streams, &faults),
             effects: &mut effects,
         };
+        self.dispatch(id, input, &mut ctx);
+        self.run_effects(id, now, time_us, &mut ctx)
+    }
+
+    fn crash(&mut self, node: NodeId) -> Output<R::Message> {
+        self.replica = None;
+        self.timers.clear();
+        self.applying.clear();
+        let mut output = Output::empty();
+        let disk_lost = false;
+        output.observations.push(Kind::Crashed { node, disk_lost });
+        output
+    }
+
+    /// Calls the replica's handler for an input. The handler leaves its effects in `ctx`.
+    fn dispatch(&mut self, id: NodeId, input: NodeInput<R::Message>, ctx: &mut Ctx<'_, R>) {
+        let Some(replica) = &mut self.replica else {
+            return;
+        };
+        match input {
+            NodeInput::Start | NodeInput::Restart => replica.on_start(ctx),
+            NodeInput::Request(request) => replica.on_request(request, ctx),
+            NodeInput::Message(from, message) => replica.on_message(from, message, ctx),
+            NodeInput::Timer => {
+                let earliest = self.timers.iter().min_by_key(|(_, due_us)| **due_us);
+                if let Some((timer, _)) = earliest {
+                    self.timers.remove(timer);
+                    replica.on_timer(timer, ctx);
+                }
+            }
+            NodeInput::ApplyWrites(partition) => {
+                if let Some(timer) = take_oldest(&mut self.applying, partition) {
+                    replica.on_timer(timer, ctx);
+                }
+            }
+            NodeInput::StartElection => replica.on_order(id, true, ctx),
+            NodeInput::Crash => {}
+        }
+    }
+
+    /// Carries out the effects in `ctx`. Disk writes and timers without a delay complete at once, and may cause more effects.
+    fn run_effects(
+        &mut self,
+        id: NodeId,
+        now: ModelTime,
+        time_us: u64,
+        ctx: &mut Ctx<'_, R>,
+    ) -> Output<R::Message> {
+        let (mut output, sender, settings) = (Output::empty(), Place::Node(id), ctx.settings);
         let Some(replica) = &mut self.replica else {
             return output;
         };
-        match input {
-            NodeInput::Start | NodeInput::Restart => replica.on_start(&mut ctx),
-            NodeInput::Request(request) => replica.on_request(request, &mut ctx),
-            NodeInput::Message(from, message) => replica.on_message(from, message, &mut ctx),
-            NodeInput::Timer | NodeInput::ApplyWrites(_) => {
-                if let Some(timer) = timer {
-                    replica.on_timer(timer, &mut ctx);
-                }
-            }
-            NodeInput::StartElection => replica.on_order(id, true, &mut ctx),
-            NodeInput::Crash => {}
-        }
         let (mut disk_writes, mut immediate_timers) = (VecDeque::new(), VecDeque::new());
         loop {
             if cfg!(debug_assertions) {
@@ -330,8 +345,10 @@ impl<R: Replica> NodeState<R> {
             }
             let details = replica.take_details();
             for effect in ctx.effects.drain(..) {
-                let (to, payload) = match effect {
-                    Effect::Send(to, message) => (Place::Node(to), Payload::Peer(message)),
+                match effect {
+                    Effect::Send(to, message) => {
+                        output.send(sender, Place::Node(to), Payload::Peer(message))
+                    }
                     Effect::Reply(client, mut reply) => {
                         if let Reply::Answer { items, .. } = &mut reply {
                             // No promise depends on which replica had a value.
@@ -339,51 +356,36 @@ impl<R: Replica> NodeState<R> {
                             sources.for_each(|from| *from = NodeId(0));
                         }
                         let returned = reply.returned(&details);
-                        (Place::Client(client), Payload::Reply(reply, returned))
+                        let payload = Payload::Reply(reply, returned);
+                        output.send(sender, Place::Client(client), payload);
                     }
-                    Effect::SetTimer(timer, 0) => {
-                        immediate_timers.push_back(timer);
-                        continue;
-                    }
+                    Effect::SetTimer(timer, 0) => immediate_timers.push_back(timer),
                     Effect::SetTimer(timer, _) if let Some(prefix) = R::applying(timer) => {
                         // In the engine, all writes that one message brings are applied at the same moment.
                         if let Some(earlier) = output.applying.replace(prefix) {
                             self.applying.remove(earlier);
                         }
                         self.applying.insert(prefix, timer);
-                        continue;
                     }
-                    Effect::SetTimer(timer, after_us) => {
-                        match deadline(now, after_us, time_us) {
-                            Some(due_us) => {
-                                self.timers.insert(timer, due_us);
-                                output.timers.push(due_us);
-                            }
-                            None => drop(self.timers.remove(timer)),
-                        }
-                        continue;
+                    Effect::SetTimer(timer, after_us)
+                        if let Some(due_us) = deadline(now, after_us, time_us) =>
+                    {
+                        self.timers.insert(timer, due_us);
+                        output.timers.push(due_us);
                     }
-                    Effect::CancelTimer(timer) => {
+                    // A timer that is set beyond the time bound never fires.
+                    Effect::SetTimer(timer, _) | Effect::CancelTimer(timer) => {
                         self.timers.remove(timer);
-                        continue;
                     }
-                    Effect::Persist(change) => {
-                        disk_writes.push_back(change);
-                        continue;
-                    }
-                    Effect::Note(kind) => {
-                        output.observations.push(kind);
-                        continue;
-                    }
-                };
-                let from = Place::Node(id);
-                output.sent.push(Envelope { from, to, payload });
+                    Effect::Persist(change) => disk_writes.push_back(change),
+                    Effect::Note(kind) => output.observations.push(kind),
+                }
             }
             if let Some(change) = disk_writes.pop_front() {
                 self.disk.apply(&change);
-                replica.on_persisted(change, &mut ctx);
+                replica.on_persisted(change, ctx);
             } else if let Some(timer) = immediate_timers.pop_front() {
-                replica.on_timer(timer, &mut ctx);
+                replica.on_timer(timer, ctx);
             } else {
                 replica.tidy(&Horizon { settings, time_us });
                 return output;
@@ -403,13 +405,11 @@ pub fn take_oldest<T>(applying: &mut Ordered<LogPrefix, T>, partition: Partition
 /// The local state of a client.
 #[derive(Clone, Debug, PartialEq)]
 pub enum ClientState {
-    /// It may still do something.
     Active(Box<ActiveClient>),
-    /// It has ended its last step and ignores all input. Finished clients keep no data, so that more states are equal.
+    /// The client has ended its last step and ignores all input. Finished clients keep no data, so that more states are equal.
     Finished,
 }
 
-/// A client that may still do something.
 #[derive(Clone, Debug, PartialEq)]
 pub struct ActiveClient {
     client: Client,
@@ -431,7 +431,7 @@ pub struct ActiveClient {
 #[derive(Debug)]
 pub enum ClientInput {
     Start,
-    /// It begins its next step. If it routes requests at random, the number is its choice.
+    /// The client begins its next step. If it routes requests at random, the number is its choice.
     BeginStep(u8),
     Timer,
     Reply(NodeId, Reply, Box<[Held]>),
@@ -464,7 +464,6 @@ impl ClientState {
         }
     }
 
-    /// Whether it waits for an answer.
     pub fn is_waiting(&self) -> bool {
         matches!(self, ClientState::Active(active) if active.is_waiting)
     }
@@ -481,14 +480,12 @@ impl ClientState {
 
     /// When its next timer fires.
     pub fn next_deadline(&self) -> Option<u32> {
-        let ClientState::Active(active) = self else {
-            return None;
-        };
-        let timeout = active.timeout.map(|(_, due_us)| due_us);
-        active.wake_times_us.iter().copied().chain(timeout).min()
+        match self {
+            ClientState::Active(active) => active.next_deadline(),
+            ClientState::Finished => None,
+        }
     }
 
-    /// Handles an input.
     pub fn handle<M>(
         &mut self,
         id: ClientId,
@@ -496,23 +493,58 @@ impl ClientState {
         now: ModelTime,
         environment: &mut Environment,
     ) -> Output<M> {
-        let mut output = Output::empty();
-        let due_us = self.next_deadline();
         let ClientState::Active(active) = self else {
-            return output;
+            return Output::empty();
         };
-        let mut writes = environment.steps_before[usize::from(id.0)] + active.operations_invoked;
         let was_in_step = active.is_waiting || matches!(input, ClientInput::BeginStep(_));
-        let mut effects = Vec::new();
-        // A step begins one microsecond after the event before it.
-        let at =
-            SimTime(u64::from(now.at_us) + u64::from(matches!(input, ClientInput::BeginStep(_))));
-        let mut rng = match input {
-            ClientInput::BeginStep(choice) => environment.rng_for(id, active.steps_taken, choice),
-            _ => None,
+        let effects = active.dispatch(id, input, now, environment);
+        let mut output = active.run_effects(id, effects, now, environment.bounds.time_us);
+        if !active.is_waiting {
+            if was_in_step && let Some(number) = active.steps_taken.checked_sub(1) {
+                let ended = OpId { client: id, number };
+                let handovers = environment.handovers.iter();
+                for handover in handovers.filter(|handover| handover.from == ended) {
+                    let payload = Payload::HandOver(Box::new(Handed::of(&active.client, handover)));
+                    let receiver = Place::Client(handover.to.client);
+                    output.send(Place::Client(id), receiver, payload);
+                }
+            }
+            let client = &mut active.client;
+            active.handed.retain(|handed| !handed.give_to(client));
+        }
+        let step_count = environment.scenario.steps_of(id).len();
+        if active.client.is_done() && active.steps_taken as usize == step_count {
+            *self = ClientState::Finished;
+        }
+        output
+    }
+}
+
+impl ActiveClient {
+    fn next_deadline(&self) -> Option<u32> {
+        let timeout = self.timeout.map(|(_, due_us)| due_us);
+        self.wake_times_us.iter().copied().chain(timeout).min()
+    }
+
+    /// Calls the client's handler for an input, and returns its effects.
+    fn dispatch(
+        &mut self,
+        id: ClientId,
+        input: ClientInput,
+        now: ModelTime,
+        environment: &mut Environment,
+    ) -> Vec<ClientEffect> {
+        let mut writes = environment.steps_before[usize::from(id.0)] + self.operations_invoked;
+        let (mut effects, due_us) = (Vec::new(), self.next_deadline());
+        let (mut rng, delay_us) = match input {
+            // A step begins one microsecond after the event before it.
+            ClientInput::BeginStep(choice) => {
+                (environment.rng_for(id, self.steps_taken, choice), 1)
+            }
+            _ => (None, 0),
         };
         let mut ctx = ClientCtx {
-            now: at,
+            now: SimTime(u64::from(now.at_us) + delay_us),
             scenario: &environment.scenario,
             settings: &environment.scenario.settings,
             chance: rng.as_mut().unwrap_or(&mut environment.rng),
@@ -521,83 +553,73 @@ impl ClientState {
             effects: &mut effects,
         };
         match input {
-            ClientInput::Start => active.client.on_start(&mut ctx),
+            ClientInput::Start => self.client.on_start(&mut ctx),
             ClientInput::BeginStep(_) => {
-                active.steps_taken += 1;
-                application::hasten(&mut active.client);
-                active.client.on_wake(&mut ctx);
+                self.steps_taken += 1;
+                application::hasten(&mut self.client);
+                self.client.on_wake(&mut ctx);
             }
-            ClientInput::Reply(from, reply, returned) => active
-                .client
-                .on_reply_with(from, reply, &returned, &mut ctx),
+            ClientInput::Reply(from, reply, returned) => {
+                self.client.on_reply_with(from, reply, &returned, &mut ctx)
+            }
             ClientInput::HandOver(handed) => {
-                let index = active.handed.partition_point(|other| other.to < handed.to);
-                active.handed.insert(index, handed);
+                let index = self.handed.partition_point(|other| other.to < handed.to);
+                self.handed.insert(index, handed);
             }
-            ClientInput::Timer => match active.timeout {
-                Some((op, at)) if Some(at) == due_us => active.client.on_timeout(op, &mut ctx),
+            ClientInput::Timer => match self.timeout {
+                Some((op, at)) if Some(at) == due_us => self.client.on_timeout(op, &mut ctx),
                 _ => {
-                    active.wake_times_us.retain(|wake| Some(*wake) != due_us);
-                    active.client.on_wake(&mut ctx);
+                    self.wake_times_us.retain(|wake| Some(*wake) != due_us);
+                    self.client.on_wake(&mut ctx);
                 }
             },
         }
-        pinned::reroute(&mut active.client, &mut ctx);
-        let (mut timeout, mut wake_times_us, time_us) =
-            (None, Vec::new(), environment.bounds.time_us);
+        pinned::reroute(&mut self.client, &mut ctx);
+        effects
+    }
+
+    /// Collects the messages and records among the effects, and updates the client's timers.
+    fn run_effects<M>(
+        &mut self,
+        id: ClientId,
+        effects: Vec<ClientEffect>,
+        now: ModelTime,
+        time_us: u64,
+    ) -> Output<M> {
+        let (mut output, sender) = (Output::empty(), Place::Client(id));
+        // `Some(None)` is a new timeout beyond the time bound.
+        let (mut new_timeout, mut wake_times_us) = (None, Vec::new());
         for effect in effects {
             match effect {
-                ClientEffect::Send(to, request) => output.sent.push(Envelope {
-                    from: Place::Client(id),
-                    to: Place::Node(to),
-                    payload: Payload::Request(request),
-                }),
+                ClientEffect::Send(to, request) => {
+                    output.send(sender, Place::Node(to), Payload::Request(request))
+                }
                 ClientEffect::Timeout(op, after_us) => {
-                    timeout = Some(deadline(now, after_us, time_us).map(|due_us| (op, due_us)));
+                    new_timeout = Some(deadline(now, after_us, time_us).map(|due_us| (op, due_us)));
                 }
                 ClientEffect::WakeAt(at) => {
                     wake_times_us.extend(deadline(ModelTime::default(), at.0, time_us));
                 }
                 ClientEffect::Note(kind) => {
-                    active.operations_invoked += u32::from(matches!(kind, Kind::Invoked { .. }));
+                    self.operations_invoked += u32::from(matches!(kind, Kind::Invoked { .. }));
                     output.observations.push(kind);
                 }
             }
         }
         output.timers.extend(&wake_times_us);
-        output
-            .timers
-            .extend(timeout.flatten().map(|(_, due_us)| due_us));
-        active.is_waiting = active.client.view().busy.is_some();
-        if let Some(timeout) = timeout {
-            active.timeout = timeout;
+        if let Some(timeout) = new_timeout {
+            output.timers.extend(timeout.map(|(_, due_us)| due_us));
+            self.timeout = timeout;
         }
-        if active.is_waiting {
-            active.wake_times_us.extend(wake_times_us);
-            active.wake_times_us.sort_unstable();
-            active.wake_times_us.dedup();
+        self.is_waiting = self.client.view().busy.is_some();
+        if self.is_waiting {
+            self.wake_times_us.extend(wake_times_us);
+            self.wake_times_us.sort_unstable();
+            self.wake_times_us.dedup();
         } else {
             // The search chooses when its next step begins.
-            active.wake_times_us.clear();
-            active.timeout = None;
-            let ended = (active.steps_taken.checked_sub(1)).filter(|_| was_in_step);
-            let ended = ended.map(|number| OpId { client: id, number });
-            let handovers = environment
-                .handovers
-                .iter()
-                .filter(|it| Some(it.from) == ended);
-            output.sent.extend(handovers.map(|handover| Envelope {
-                from: Place::Client(id),
-                to: Place::Client(handover.to.client),
-                payload: Payload::HandOver(Box::new(Handed::of(&active.client, handover))),
-            }));
-            let client = &mut active.client;
-            active.handed.retain(|handed| !handed.give_to(client));
-        }
-        if active.client.is_done()
-            && active.steps_taken as usize == environment.scenario.steps_of(id).len()
-        {
-            *self = ClientState::Finished;
+            self.wake_times_us.clear();
+            self.timeout = None;
         }
         output
     }

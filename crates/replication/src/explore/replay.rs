@@ -72,8 +72,8 @@ pub fn replay_with_check<R: Replica>(
         let at = SimTime(schedule.now_us);
         confirm(Arc::new(scenario), at, path.steps, target, has_result)
     };
-    let mut found = GAPS_US.into_iter().map(try_gap);
-    let confirmed = found.find(|found| found.is_confirmed);
+    let mut attempts = GAPS_US.into_iter().map(try_gap);
+    let confirmed = attempts.find(|found| found.is_confirmed);
     confirmed.unwrap_or_else(|| try_gap(GAPS_US[0]))
 }
 
@@ -106,7 +106,7 @@ fn watch_list_with(scenario: &Scenario, promise: Promise) -> Option<Json> {
 /// A path that may end before the target, as a scenario.
 pub struct PartialReplay {
     pub scenario: Scenario,
-    /// When its last event happens.
+    /// When the last event happens.
     pub at: SimTime,
     /// The messages that have not arrived by then, in the order of sending, each with its id in the model.
     pub in_flight: Vec<(u32, Delivery)>,
@@ -131,6 +131,7 @@ pub fn replay_partial<R: Replica>(
     }
 }
 
+/// Runs a scenario up to `at`, and checks that it has reached the target.
 fn confirm(
     scenario: Arc<Scenario>,
     at: SimTime,
@@ -198,7 +199,7 @@ struct ApplyInterval {
 
 #[derive(Clone, Default)]
 struct ClientSchedule {
-    /// How long it waited before each step so far.
+    /// How long the client waited before each step so far.
     waits_ms: Vec<u64>,
     /// When its last step ended.
     ready_us: u64,
@@ -226,12 +227,12 @@ impl<'a> Schedule<'a> {
     }
 
     /// When the wait of a client's next step begins, and whether a failed hand-over makes it skip the step at once.
-    fn waits_from(&self, client: ClientId) -> (u64, bool) {
+    fn wait_start(&self, client: ClientId) -> (u64, bool) {
         let schedule = &self.clients[usize::from(client.0)];
         let number = schedule.waits_ms.len() as u32;
         match self.handovers.get(OpId { client, number }) {
-            Some((us, true)) => (schedule.ready_us.max(*us), true),
-            handovers => handovers.copied().unwrap_or((schedule.ready_us, false)),
+            Some((failed_us, true)) => (schedule.ready_us.max(*failed_us), true),
+            handover => handover.copied().unwrap_or((schedule.ready_us, false)),
         }
     }
 
@@ -245,7 +246,7 @@ impl<'a> Schedule<'a> {
             Action::FireTimer(_) => self.fires_us(process, entry.at_us),
             // Clients wait for whole milliseconds.
             Action::BeginStep(client, _) => {
-                let (ready_us, skips) = self.waits_from(client);
+                let (ready_us, skips) = self.wait_start(client);
                 skipped_us = skips.then_some(ready_us);
                 ready_us + (at_us - ready_us).next_multiple_of(1000)
             }
@@ -261,6 +262,7 @@ impl<'a> Schedule<'a> {
             let fires_us = self.timers.or_insert((process, *due), 0);
             *fires_us = (*fires_us).max(now_us + after_us);
         }
+        let name = |node: NodeId| &self.names.nodes[usize::from(node.0)];
         match entry.action {
             Action::Start(_) | Action::FireTimer(_) => {}
             Action::ApplyWrites(node, partition) => {
@@ -269,14 +271,14 @@ impl<'a> Schedule<'a> {
                 }
             }
             Action::Deliver(message) => match &model.envelope(message).payload {
-                Payload::HandOver(it) => {
-                    self.handovers.insert(it.to, (self.now_us, it.has_failed()))
+                Payload::HandOver(handed) => {
+                    (self.handovers).insert(handed.to, (self.now_us, handed.has_failed()))
                 }
                 _ => self.add_delivery(message, time_field(self.now_us)),
             },
             Action::Drop(message) => self.add_delivery(message, json!({ "lost": true })),
             Action::BeginStep(id, choice) => {
-                let (ready_us, _) = self.waits_from(id);
+                let (ready_us, _) = self.wait_start(id);
                 let client = &mut self.clients[usize::from(id.0)];
                 let step = client.waits_ms.len() as u32;
                 if model.choices(id, step) > 1 {
@@ -287,20 +289,12 @@ impl<'a> Schedule<'a> {
             }
             Action::Crash(node) => {
                 self.applying.remove(node);
-                let node = &self.names.nodes[usize::from(node.0)];
-                self.script
-                    .push(merged(json!({ "crash": node }), time_field(self.now_us)));
+                self.add_script_entry(json!({ "crash": name(node) }));
             }
             Action::StartElection(node) => {
-                let node = &self.names.nodes[usize::from(node.0)];
-                let entry = json!({ "promote": node, "forced": true });
-                self.script.push(merged(entry, time_field(self.now_us)));
+                self.add_script_entry(json!({ "promote": name(node), "forced": true }))
             }
-            Action::Restart(node) => {
-                let node = &self.names.nodes[usize::from(node.0)];
-                self.script
-                    .push(merged(json!({ "restart": node }), time_field(self.now_us)));
-            }
+            Action::Restart(node) => self.add_script_entry(json!({ "restart": name(node) })),
         }
         if let (Place::Node(node), Some(prefix)) = (process, entry.applying) {
             let index = self.applied.len();
@@ -331,6 +325,11 @@ impl<'a> Schedule<'a> {
         }
     }
 
+    fn add_script_entry(&mut self, entry: Json) {
+        self.script
+            .push(with_fields(entry, time_field(self.now_us)));
+    }
+
     fn applying_at(&mut self, node: NodeId) -> &mut Ordered<LogPrefix, usize> {
         self.applying.or_insert(node, Ordered::default())
     }
@@ -338,24 +337,22 @@ impl<'a> Schedule<'a> {
     /// The first `apply_ms`, and the entries of the script that change it whenever a replica begins to apply something.
     /// What the path does not apply is shown at `last_us`.
     fn apply_times(&self, last_us: u64) -> (Json, Vec<Json>) {
-        let ms = |interval: &ApplyInterval| match interval.end_us.unwrap_or(last_us)
-            - interval.start_us
-        {
-            us if us.is_multiple_of(1000) => json!(us / 1000),
-            us => json!(us as f64 / 1000.0),
+        let apply_ms = |interval: &ApplyInterval| {
+            let us = interval.end_us.unwrap_or(last_us) - interval.start_us;
+            if us.is_multiple_of(1000) {
+                json!(us / 1000)
+            } else {
+                json!(us as f64 / 1000.0)
+            }
         };
-        let later = self
-            .applied
-            .windows(2)
-            .filter(|pair| ms(&pair[0]) != ms(&pair[1]));
-        let set = |it: &ApplyInterval| {
-            merged(
-                json!({ "set": { "/protocol/apply_ms": ms(it) } }),
-                time_field(it.start_us),
-            )
-        };
-        let first = self.applied.first().map_or(json!(0), ms);
-        (first, later.map(|pair| set(&pair[1])).collect())
+        let mut entries = Vec::new();
+        for [previous, interval] in self.applied.array_windows() {
+            if apply_ms(previous) != apply_ms(interval) {
+                let entry = json!({ "set": { "/protocol/apply_ms": apply_ms(interval) } });
+                entries.push(with_fields(entry, time_field(interval.start_us)));
+            }
+        }
+        (self.applied.first().map_or(json!(0), apply_ms), entries)
     }
 
     /// The sender and the receiver of a message in the run. It is `None` for a hand-over, and for a message that stays
@@ -377,35 +374,28 @@ impl<'a> Schedule<'a> {
 
     /// When a timer fires in the run, in microseconds, if it fires at this time in the search.
     fn fires_us(&self, process: Place, at_us: u32) -> u64 {
-        let timers = self.timers.iter().filter(|((of, _), _)| *of == process);
+        let timers = (self.timers.iter()).filter(|((owner, _), _)| *owner == process);
         let due = timers.take_while(|((_, due), _)| *due <= at_us).last();
         due.map_or(at_us.into(), |(_, fires_us)| *fires_us)
     }
 
     /// Removes a message from those in flight, and adds its arrival or loss to `deliveries`.
-    fn add_delivery(&mut self, message: u32, fate: Json) {
-        let index = self
-            .in_flight
-            .iter()
-            .position(|(other, _)| *other == message);
-        if let Some(index) = index {
+    fn add_delivery(&mut self, message: u32, outcome: Json) {
+        if let Some(index) = self.in_flight.iter().position(|(id, _)| *id == message) {
             let (_, delivery) = self.in_flight.remove(index);
             self.deliveries
-                .push(merged(self.delivery_json(&delivery), fate));
+                .push(with_fields(self.delivery_json(&delivery), outcome));
         }
     }
 
     /// How `deliveries` names a message.
     fn delivery_json(&self, delivery: &Delivery) -> Json {
-        let (from, to) = in_english(|| {
-            (
-                self.names.place(delivery.from),
-                self.names.place(delivery.to),
-            )
-        });
+        let name = |place| in_english(|| self.names.place(place));
+        let (from, to) = (name(delivery.from), name(delivery.to));
         json!({ "message": delivery.message.name(), "from": from, "to": to, "number": delivery.number })
     }
 
+    /// Writes the schedule into a copy of the original scenario.
     fn scenario(&self, target: SearchTarget, seed: u64) -> Scenario {
         let original = self.original;
         let seed = match self.forced_draws[..] {
@@ -422,7 +412,8 @@ impl<'a> Schedule<'a> {
         // Messages that did not matter arrive after everything else.
         for (_, delivery) in &self.in_flight {
             after_us += self.gap_us;
-            deliveries.push(merged(self.delivery_json(delivery), time_field(after_us)));
+            let entry = self.delivery_json(delivery);
+            deliveries.push(with_fields(entry, time_field(after_us)));
         }
         after_us += self.gap_us;
         let clients = document.get_mut("clients").and_then(Json::as_array_mut);
@@ -430,16 +421,12 @@ impl<'a> Schedule<'a> {
             let steps = client.get_mut("does").and_then(Json::as_array_mut);
             for (number, step) in steps.into_iter().flatten().enumerate() {
                 let next_ms = if number == schedule.waits_ms.len() {
-                    (after_us - self.waits_from(ClientId(id)).0).div_ceil(1000)
+                    (after_us - self.wait_start(ClientId(id)).0).div_ceil(1000)
                 } else {
                     self.gap_us.div_ceil(1000)
                 };
-                step["wait_ms"] = schedule
-                    .waits_ms
-                    .get(number)
-                    .copied()
-                    .unwrap_or(next_ms)
-                    .into();
+                let wait_ms = schedule.waits_ms.get(number).copied();
+                step["wait_ms"] = wait_ms.unwrap_or(next_ms).into();
             }
         }
         for field in ["goal", "puzzle", "narration", "backups"] {
@@ -476,10 +463,10 @@ impl<'a> Schedule<'a> {
         }
         if !self.has_timers && original.structure.kind == ProtocolKind::SingleLeader {
             // The script says which replica starts an election, and when. So timers must not do it.
-            let most = *limits::TIMEOUT_MS.end();
-            protocol["heartbeat_ms"] = (most - 1).into();
-            protocol["failure_timeout_ms"] = most.into();
-            protocol["resend_ms"] = most.into();
+            let max_ms = *limits::TIMEOUT_MS.end();
+            protocol["heartbeat_ms"] = (max_ms - 1).into();
+            protocol["failure_timeout_ms"] = max_ms.into();
+            protocol["resend_ms"] = max_ms.into();
         }
         if document.get("network").is_none() {
             document["network"] = json!({});
@@ -522,7 +509,7 @@ fn time_field(us: u64) -> Json {
 }
 
 /// A JSON object with more fields.
-fn merged(mut entry: Json, more: Json) -> Json {
+fn with_fields(mut entry: Json, more: Json) -> Json {
     if let (Some(entry), Json::Object(more)) = (entry.as_object_mut(), more) {
         entry.extend(more);
     }

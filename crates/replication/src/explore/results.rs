@@ -55,7 +55,7 @@ impl ReadResult {
 }
 
 impl FinalValue {
-    /// Whether its copies hold different values.
+    /// Whether the copies hold different values.
     pub fn differs(&self) -> bool {
         self.copies.len() > 1
     }
@@ -73,7 +73,7 @@ impl FinalValue {
 
     /// What these replicas hold of each key that they are a copy of.
     pub(super) fn of(nodes: &[NodeView], structure: &Structure) -> Vec<FinalValue> {
-        let of_key = |key| {
+        let final_value = |key| {
             let is_copy = |node: &&NodeView| structure.copies_of(key).any(|copy| copy == node.id);
             let copies = nodes.iter().filter(is_copy);
             let mut copies: Vec<Vec<Value>> = copies.map(|node| values_at(node, key)).collect();
@@ -81,12 +81,12 @@ impl FinalValue {
             copies.dedup();
             FinalValue { key, copies }
         };
-        (0..structure.keys).map(KeyId).map(of_key).collect()
+        (0..structure.keys).map(KeyId).map(final_value).collect()
     }
 }
 
 fn values_at(node: &NodeView, key: KeyId) -> Vec<Value> {
-    let siblings = node.siblings.iter().filter(|(of, _)| *of == key);
+    let siblings = node.siblings.iter().filter(|(other, _)| *other == key);
     let first = node.held.get(usize::from(key.0));
     let held = first.into_iter().chain(siblings.map(|(_, held)| held));
     sorted(held.map(|held| held.value))

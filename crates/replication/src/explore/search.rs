@@ -32,7 +32,7 @@ pub struct Search {
 /// The progress of a search.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Progress {
-    /// How many different states it has found.
+    /// How many different states the search has found.
     pub states: u32,
     /// How many of them it has expanded. The search is over when it has expanded all.
     pub visited: u32,
@@ -40,7 +40,7 @@ pub struct Progress {
     pub steps: u32,
     /// How many steps it has tried, whether or not they led to a new state.
     pub tried: u64,
-    /// Its memory use in bytes, as an estimate.
+    /// The memory use in bytes, as an estimate.
     pub bytes: usize,
     /// Whether the search is over.
     pub is_over: bool,
@@ -49,9 +49,9 @@ pub struct Progress {
 /// The result of a search.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Answer {
-    /// It can happen, and this is a shortest run.
+    /// The target can be reached, and this is a shortest run.
     Broken(Found),
-    /// Within the bounds, and without what the search [leaves out](super::LeftOut), no order of events leads to it.
+    /// Within the bounds, and without what the search [leaves out](super::LeftOut), no order of events reaches the target.
     Never,
     /// No run even tests the promise.
     Untested,
@@ -134,7 +134,7 @@ impl Search {
     pub fn answer(&self) -> Answer {
         match (self.bfs.end(), &self.found) {
             (Some(SearchEnd::Broken(_)), Some(found)) => Answer::Broken(found.clone()),
-            (Some(_), _) if let Some(own) = &self.own_run => Answer::Broken(own.clone()),
+            (Some(_), _) if let Some(run) = &self.own_run => Answer::Broken(run.clone()),
             (Some(SearchEnd::Exhausted), _) if depends_on_seed(&self.scenario, &self.bounds) => {
                 Answer::Open
             }

@@ -3,15 +3,12 @@
 use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
-use text::language::{is_translating, joined, listed, sentences};
+use text::language::{is_translating, listed, sentences};
 use text::number::grouped;
 use text::{tr, trn};
 
 use super::draws::depends_on_seed;
-use super::game::{Outlook, ValueFormat};
-use super::{
-    Answer, Bounds, FaultBounds, Got, LeftOut, Limit, OutcomeSearch, Progress, ReadResult,
-};
+use super::{Answer, Bounds, FaultBounds, LeftOut, Limit, OutcomeSearch, Progress};
 use crate::primitives::time::SimTime;
 use crate::promise::Promise;
 use crate::run;
@@ -49,11 +46,15 @@ enum Status {
     Untested,
     Stopped,
     Open,
+    /// Nothing was found, but only the random draws of one seed were covered.
     NotWithOneSeed,
+    /// The search for results is not over.
     Listing,
+    /// A result did not fit into its list.
     Full,
     CutShort,
     Complete,
+    /// The lists are complete for the random draws of one seed.
     OfOneSeed,
 }
 
@@ -116,35 +117,23 @@ impl Summary {
         progress: &Progress,
         harm: Option<String>,
     ) -> Self {
-        let open = Summary::new(scenario, bounds, progress);
-        match answer {
-            Answer::Broken(found) => Summary {
-                end: Status::Broken,
-                steps: found.steps,
-                at_us: found.at.0,
-                harm,
-                is_confirmed: found.is_confirmed,
-                ..open
-            },
-            Answer::Never => Summary {
-                end: Status::Never,
-                ..open
-            },
-            Answer::Untested => Summary {
-                end: Status::Untested,
-                ..open
-            },
-            Answer::Stopped(limit) => Summary {
-                end: Status::Stopped,
-                limit: Some(*limit),
-                ..open
-            },
-            Answer::Open if progress.is_over => Summary {
-                end: Status::NotWithOneSeed,
-                ..open
-            },
-            Answer::Open => open,
-        }
+        let mut summary = Summary::new(scenario, bounds, progress);
+        summary.end = match answer {
+            Answer::Broken(found) => {
+                (summary.steps, summary.at_us) = (found.steps, found.at.0);
+                (summary.harm, summary.is_confirmed) = (harm, found.is_confirmed);
+                Status::Broken
+            }
+            Answer::Never => Status::Never,
+            Answer::Untested => Status::Untested,
+            Answer::Stopped(limit) => {
+                summary.limit = Some(*limit);
+                Status::Stopped
+            }
+            Answer::Open if progress.is_over => Status::NotWithOneSeed,
+            Answer::Open => Status::Open,
+        };
+        summary
     }
 
     /// Summarises a search for all results. `is_full` means that a result did not fit into its list.
@@ -155,8 +144,8 @@ impl Summary {
         is_full: bool,
     ) -> Self {
         let progress = outcomes.progress();
-        let runs = outcomes.reads().iter().map(|it| &it.run);
-        let mut runs = runs.chain(outcomes.finals().iter().map(|it| &it.run));
+        let runs = outcomes.reads().iter().map(|possible| &possible.run);
+        let mut runs = runs.chain(outcomes.finals().iter().map(|possible| &possible.run));
         Summary {
             end: match outcomes.limit() {
                 _ if !progress.is_over => Status::Listing,
@@ -197,11 +186,11 @@ impl Summary {
             Status::Broken => return self.counterexample_text(&steps),
             Status::Never => (
                 tr!("No order of events breaks this with {setup}: {states}, all of them."),
-                self.left_out(),
+                self.left_out_text(),
             ),
             Status::Untested => (
                 tr!("No order of events even tests this with {setup}: {states}, all of them."),
-                self.left_out(),
+                self.left_out_text(),
             ),
             Status::Stopped => (
                 tr!(
@@ -214,7 +203,7 @@ impl Summary {
                 tr!(
                     "Nothing found with {setup}: {states}. With another seed, it may still happen."
                 ),
-                self.left_out(),
+                self.left_out_text(),
             ),
             Status::Listing => (
                 tr!("More results may follow with {setup}: {states} so far."),
@@ -223,7 +212,7 @@ impl Summary {
             Status::Full => (
                 tr!(
                     "More results are possible with {setup}: a list has at most {results}.",
-                    results = counted(OutcomeSearch::MOST as u64, "result")
+                    results = counted(OutcomeSearch::RESULTS_MAX as u64, "result")
                 ),
                 String::new(),
             ),
@@ -241,11 +230,11 @@ impl Summary {
             ),
             Status::Complete => (
                 tr!("No other result is possible with {setup}: {states}, all of them."),
-                self.left_out(),
+                self.left_out_text(),
             ),
             Status::OfOneSeed => (
                 tr!("These are all results with {setup}: {states}. Another seed may give more."),
-                self.left_out(),
+                self.left_out_text(),
             ),
         };
         let warning = if self.is_confirmed {
@@ -255,12 +244,12 @@ impl Summary {
                 "The ordinary engine does not confirm all of them. This is a mistake in Replicascope."
             )
         };
-        let faults = if self.must_mention_script() {
+        let script_note = if self.must_mention_script() {
             tr!("The search leaves out the crashes, cuts and other events that this file plans.")
         } else {
             ""
         };
-        sentences(&[faults, &first, &second, warning])
+        sentences(&[script_note, &first, &second, warning])
     }
 
     /// Whether the answer is that nothing was found, and the file has faults that were not tried.
@@ -289,13 +278,10 @@ impl Summary {
         }
     }
 
-    /// What the search covered.
+    /// Lists what the search covered: the counts, the seed and the timers.
     fn coverage(&self) -> String {
-        let counts = self
-            .counts
-            .into_iter()
-            .zip(COUNTED)
-            .filter(|(count, _)| *count > 0);
+        let counts = self.counts.into_iter().zip(COUNTED);
+        let counts = counts.filter(|(count, _)| *count > 0);
         let mut parts = Vec::from_iter(counts.map(|(count, what)| counted(count.into(), what)));
         parts.extend(self.seed.map(|seed| tr!("the draws of seed {seed}")));
         if self.timers_us > 0 {
@@ -305,7 +291,7 @@ impl Summary {
     }
 
     /// A sentence that lists what the search leaves out.
-    fn left_out(&self) -> String {
+    fn left_out_text(&self) -> String {
         let describe = |what: &LeftOut| match self.timers_us / 1000 {
             ms @ 1.. if what.needs_timers() => {
                 tr!(context: "a search leaves out", "{what} after {ms} ms")
@@ -330,77 +316,13 @@ pub(super) fn violation_text(
 ) -> Option<String> {
     let mut run = run::open(Arc::clone(found), found.seed);
     run.seek(at);
-    let violation = run.violations().iter().find(|it| it.promise == promise);
+    let mut violations = run.violations().iter();
+    let violation = violations.find(|violation| violation.promise == promise);
     Some(violation?.sentence.clone())
 }
 
-/// What the search knows of a puzzle.
-pub fn outlook_text(outlook: Outlook, is_tested: bool) -> String {
-    match outlook {
-        Outlook::Open => tr!("The search is not over.").to_owned(),
-        Outlook::Wins { moves } => tr!(
-            "The best solution has {moves}.",
-            moves = counted(moves.into(), "move")
-        ),
-        Outlook::Never { states } => {
-            let positions = counted(states.into(), "position");
-            if is_tested {
-                tr!("The search tried all {positions}, and none breaks the promise.")
-            } else {
-                tr!("The search tried all {positions}, and none even tests the promise.")
-            }
-        }
-        Outlook::Stopped { moves, .. } => trn!(
-            moves,
-            "The search stopped at its limit. It knows only that {count} move can’t break the promise.",
-            "The search stopped at its limit. It knows only that {count} moves can’t break the promise.",
-            count = grouped(moves.into())
-        ),
-    }
-}
-
-/// A further sentence that lists the only results that reads can return. It is empty if there are none.
-pub fn only_results_text(
-    results: &[Vec<ReadResult>],
-    scenario: &Scenario,
-    format_value: ValueFormat<'_>,
-) -> String {
-    let Some(first) = results.first() else {
-        return String::new();
-    };
-    let mut readers = Vec::from_iter(
-        first
-            .iter()
-            .map(|read| scenario.names.client(read.op.client)),
-    );
-    readers.dedup();
-    let value = |read: &ReadResult| {
-        let Got::Values(values) = &read.got else {
-            return read.text(&scenario.names);
-        };
-        let values: Vec<_> = values
-            .iter()
-            .map(|it| format_value(read.key, *it))
-            .collect();
-        values.join(" | ")
-    };
-    let result = |reads: &Vec<ReadResult>| match &reads[..] {
-        [only] => value(only),
-        all => format!("({})", Vec::from_iter(all.iter().map(value)).join(", ")),
-    };
-    let results = Vec::from_iter(results.iter().map(result));
-    let results = joined(&results, &|a, b| tr!("{a} or {b}"));
-    let sentence = trn!(
-        readers.len(),
-        "{who} can only read {results}.",
-        "{who} can only read {results}.",
-        who = listed(&readers)
-    );
-    format!(" {sentence}")
-}
-
 /// A number with its noun: "1 crash", "48,210 states".
-fn counted(number: u64, what: &str) -> String {
+pub(super) fn counted(number: u64, what: &str) -> String {
     let count = grouped(number);
     match what {
         "replica" => trn!(number, "{count} replica", "{count} replicas"),

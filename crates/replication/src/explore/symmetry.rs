@@ -73,7 +73,7 @@ impl Symmetry {
     pub fn new(roles: &[u8], asymmetric: &[ProcessPair]) -> Self {
         let permutations = generate_group(roles, asymmetric);
         Symmetry {
-            inverses: permutations.iter().map(|it| invert(it)).collect(),
+            inverses: permutations.iter().map(|images| invert(images)).collect(),
             compositions: composition_table(&permutations),
             permutations,
             id_images: Default::default(),
@@ -137,7 +137,7 @@ impl Symmetry {
         self.asymmetry = self.asymmetry.or(first_moved);
     }
 
-    /// Its memory use in bytes.
+    /// The memory use in bytes.
     pub fn bytes(&self) -> usize {
         let ids = self.id_images.iter().map(Vec::capacity).sum::<usize>();
         ids * size_of::<u32>()
@@ -154,10 +154,10 @@ fn generate_group(roles: &[u8], asymmetric: &[ProcessPair]) -> Vec<Vec<u8>> {
         let is_interchangeable = |other: &u8| {
             roles[usize::from(*other)] == *role && !asymmetric.contains(&(*other, process))
         };
-        let has_room =
+        let fits =
             |class: &usize| permutations.len() * (classes[*class].len() + 1) <= PERMUTATIONS_MAX;
         let class = (classes.iter()).position(|class| class.iter().all(is_interchangeable));
-        match class.filter(has_room) {
+        match class.filter(fits) {
             Some(class) => {
                 let subgroup = permutations.clone();
                 for other in &classes[class] {
@@ -193,7 +193,7 @@ fn invert(permutation: &[u8]) -> Vec<u8> {
 fn composition_table(permutations: &[Vec<u8>]) -> Vec<Vec<u8>> {
     let compose = |first: &[u8], second: &[u8]| {
         let composed = Vec::from_iter(first.iter().map(|image| second[usize::from(*image)]));
-        let index = permutations.iter().position(|it| *it == composed);
+        let index = permutations.iter().position(|other| *other == composed);
         index.expect("a group is closed under composition") as u8
     };
     let row = |second: &Vec<u8>| {

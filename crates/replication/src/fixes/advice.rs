@@ -1,19 +1,31 @@
-//! The order in which fixes are advised: complete cures first, then what the real system makes easy, then the cheapest.
+//! Ranks the results of a [`FixSearch`]: complete cures first, then what the real system makes easy, then the cheapest.
+//!
+//! A candidate is identified by its `number`, which is its index in the search. Single changes come before pairs.
 
 use std::sync::Arc;
 
+use serde_json::Value as Json;
 use text::tr;
 
 use super::judge::Depth;
 use super::schedule::Budget;
 use super::systems::Effort;
-use super::{ExtraCost, Finding, Fix, FixSearch, TaskResult, Tried};
+use super::{ExtraCost, Finding, Fix, FixSearch, TaskResult, Tried, items};
 use crate::primitives::ordered::sort_by_key;
 use crate::promise::{Causes, Promise};
 use crate::scenario::Scenario;
 
 /// How many events all runs for [`first_advice`] may have together.
 const OFFER_EVENTS: u64 = 700_000;
+
+/// What speaks against a change, even if it holds. Less is better, and the first field weighs more.
+#[derive(Default, PartialEq, PartialOrd)]
+struct Drawbacks {
+    /// Whether writes never resume, although the cause of the violation stays.
+    ends_writes: bool,
+    /// Whether the promise can still break in another way.
+    can_still_break: bool,
+}
 
 impl FixSearch {
     /// Everything that was tried: first the changes that help, in the order of advice, then luck, and then the others. Among
@@ -24,69 +36,70 @@ impl FixSearch {
             Some(Tried {
                 number,
                 fix: self.fix(number),
-                after: judgement.case.own.as_ref()?,
+                after: judgement.case.own_run.as_ref()?,
                 finding: judgement.finding(),
                 seeds: judgement.seeds(),
                 breaks: judgement.breaks(),
                 prices: judgement.prices()?,
             })
         }));
-        all.retain(|it| it.number < self.of() || it.finding == Finding::Holds);
-        sort_by_key(&mut all, |it| self.rank(it.number, it.finding));
+        all.retain(|tried| tried.number < self.of() || tried.finding == Finding::Holds);
+        sort_by_key(&mut all, |tried| self.rank(tried.number, tried.finding));
         all
     }
 
-    /// The numbers of the changes to advise, in order: those that hold or, without any, those that come closest. It leaves out
-    /// what the real system is not known to have, a setting that it has named already, and a fix if one that asks for less is enough.
+    /// The numbers of the changes to advise, in order: those that hold or, without any, those that come closest. Left out are
+    /// fixes that the real system is not known to have, that repeat an advised setting, or for which a smaller fix is enough.
     #[doc(hidden)]
     pub fn advice(&self) -> Vec<usize> {
         let mut usable = self.tried();
-        usable.retain(|it| {
-            it.finding <= Finding::Unproven && self.candidates[it.number].effort < Effort::Unknown
-        });
+        usable
+            .retain(|tried| tried.finding <= Finding::Unproven && self.is_available(tried.number));
+        let best = usable.first().map(|tried| tried.finding);
         let mut advice = Vec::new();
-        for tried in usable.iter().filter(|it| it.finding == usable[0].finding) {
+        for tried in usable.iter().filter(|tried| Some(tried.finding) == best) {
             let is_enough = |part| {
                 self.judgement(part).finding() == tried.finding
-                    && self.candidates[part].effort < Effort::Unknown
+                    && self.is_available(part)
                     && self.drawbacks(part) <= self.drawbacks(tried.number)
             };
-            let repeats = |it: &usize| self.system.repeats(tried.fix, self.fix(*it));
-            let is_lesser = |it: &usize| self.system.asks_less(self.fix(*it), tried.fix);
-            let mut lesser = self
+            let repeats = |earlier: &usize| self.system.repeats(tried.fix, self.fix(*earlier));
+            let is_smaller = |other: &usize| self.system.asks_less(self.fix(*other), tried.fix);
+            let mut smaller_fixes = self
                 .parts(tried.number)
-                .chain((0..self.of()).filter(is_lesser));
-            if !lesser.any(is_enough) && !advice.iter().any(repeats) {
+                .chain((0..self.of()).filter(is_smaller));
+            if !smaller_fixes.any(is_enough) && !advice.iter().any(repeats) {
                 advice.push(tried.number);
             }
         }
         advice
     }
 
-    /// If the change with this number cures the incident, but the promise can still break: a sentence without its full stop.
+    /// A caveat for a change that cures the incident, although the promise can still break. It is a sentence without its full stop.
     pub fn remark(&self, number: usize) -> Option<&'static str> {
         let judgement = self.judgement(number);
-        let behind = Causes::LAG.and(Causes::STALLED).and(Causes::DISCONNECTED);
-        // No trial makes a clock wrong, so theory has to speak for these two.
-        Some(
-            match (&*self.fix(number).id, judgement.remaining_causes()) {
-                _ if judgement.finding() > Finding::HoldsBut => return None,
-                ("right_clocks", _) => {
-                    tr!("It cures this incident, but clocks always drift a little")
-                }
-                ("client_timestamps", _) => {
-                    tr!("It cures this incident, but the clocks of two clients can still differ")
-                }
-                (_, Causes::NONE) => return None,
-                (_, left) if left.intersects(Causes::FAILOVER) => tr!(
-                    "It cures this incident, but a failover can still break the promise in another way"
-                ),
-                (_, left) if left.intersects(behind) => {
-                    tr!("It cures this incident, but a copy can still be late")
-                }
-                _ => tr!("It cures this incident, but other requests can still break the promise"),
-            },
-        )
+        if judgement.finding() > Finding::HoldsBut {
+            return None;
+        }
+        let staleness = Causes::LAG.and(Causes::STALLED).and(Causes::DISCONNECTED);
+        // No trial skews a clock, so the two fixes for clocks always get their caveat.
+        let (id, remaining) = (&*self.fix(number).id, judgement.remaining_causes());
+        Some(match id {
+            "right_clocks" => {
+                tr!("It cures this incident, but clocks always drift a little")
+            }
+            "client_timestamps" => {
+                tr!("It cures this incident, but the clocks of two clients can still differ")
+            }
+            _ if remaining == Causes::NONE => return None,
+            _ if remaining.intersects(Causes::FAILOVER) => tr!(
+                "It cures this incident, but a failover can still break the promise in another way"
+            ),
+            _ if remaining.intersects(staleness) => {
+                tr!("It cures this incident, but a copy can still be late")
+            }
+            _ => tr!("It cures this incident, but other requests can still break the promise"),
+        })
     }
 
     /// What the change with this number makes worse.
@@ -99,35 +112,34 @@ impl FixSearch {
 
     /// The numbers of the changes that this one combines.
     fn parts(&self, number: usize) -> impl Iterator<Item = usize> {
-        let ids = self.candidates[number]
-            .parts
-            .as_array()
-            .into_iter()
-            .flatten();
-        ids.filter_map(|id| self.candidates.iter().position(|it| *id == it.fix.id))
+        let index_of = |id: &Json| self.candidates.iter().position(|other| *id == other.fix.id);
+        items(&self.candidates[number].parts).filter_map(index_of)
+    }
+
+    /// Whether the real system is known to have a change.
+    fn is_available(&self, number: usize) -> bool {
+        self.candidates[number].effort < Effort::Unknown
     }
 
     /// Whether a change could still become part of the advice.
     pub(super) fn may_be_advised(&self, number: usize) -> bool {
-        self.candidates[number].effort < Effort::Unknown
-            && !self.parts(number).any(|it| self.is_complete_cure(it))
+        self.is_available(number) && !self.parts(number).any(|part| self.is_complete_cure(part))
     }
 
     pub(super) fn is_complete_cure(&self, number: usize) -> bool {
         self.judgement(number).finding() == Finding::Holds
             && self.candidates[number].effort < Effort::AddOn
-            && self.drawbacks(number) == [false; 2]
+            && self.drawbacks(number) == Drawbacks::default()
     }
 
-    /// Whether writes never resume although the cause stays, and whether the promise can still break.
-    fn drawbacks(&self, number: usize) -> [bool; 2] {
+    fn drawbacks(&self, number: usize) -> Drawbacks {
         let judgement = self.judgement(number);
-        [
-            judgement.ends_writes(),
-            self.remark(number).is_some()
+        Drawbacks {
+            ends_writes: judgement.ends_writes(),
+            can_still_break: self.remark(number).is_some()
                 && !judgement.prevents_damage()
                 && !self.cures_backlog(number),
-        ]
+        }
     }
 
     /// If waiting for a new leader's backlog helps at all, that backlog is the incident's cause.
@@ -141,13 +153,13 @@ impl FixSearch {
             return (u64::MAX, finding as u64);
         }
         let (judgement, effort) = (self.judgement(number), self.candidates[number].effort);
-        let [ends_writes, has_remark] = self.drawbacks(number).map(u8::from);
+        let drawbacks = self.drawbacks(number);
         let quality = [
             (effort >= Effort::Unknown).into(),
             finding as u8,
             (effort == Effort::AddOn).into(),
-            ends_writes,
-            has_remark,
+            drawbacks.ends_writes.into(),
+            drawbacks.can_still_break.into(),
             effort as u8,
             (!judgement.removes_cause() && !self.cures_backlog(number)).into(),
             judgement.outage().is_some().into(),
@@ -168,13 +180,13 @@ pub fn first_advice(
     promise: Promise,
     events_each: u64,
 ) -> Option<Fix> {
-    let mut left = OFFER_EVENTS.checked_sub(events_each)?;
-    let mut search = FixSearch::within(Budget::OFFER, scenario, seed, promise);
+    let mut events_left = OFFER_EVENTS.checked_sub(events_each)?;
+    let mut search = FixSearch::with_budget(Budget::OFFER, scenario, seed, promise);
     let mut judge = |search: &mut FixSearch, number, depth| {
         while let Some(task) = search.task_for(number, depth) {
-            left.checked_sub(events_each)?;
+            events_left.checked_sub(events_each)?;
             let result = task.run();
-            left = left.saturating_sub(match &result {
+            events_left = events_left.saturating_sub(match &result {
                 TaskResult::Sample(runs) => runs.events(),
                 TaskResult::Trial(_) => events_each,
             });
@@ -182,25 +194,28 @@ pub fn first_advice(
         }
         Some(())
     };
-    let mut open = Vec::from_iter((0..search.of()).filter(|it| search.may_be_advised(*it)));
-    open.iter()
-        .try_for_each(|it| judge(&mut search, *it, Depth::Cost))?;
+    let mut contenders =
+        Vec::from_iter((0..search.of()).filter(|number| search.may_be_advised(*number)));
+    for &number in &contenders {
+        judge(&mut search, number, Depth::Cost)?;
+    }
     loop {
-        open.retain(|it| {
-            !search.judgement(*it).is_settled() || search.judgement(*it).finding() == Finding::Holds
+        contenders.retain(|number| {
+            let judgement = search.judgement(*number);
+            !judgement.is_settled() || judgement.finding() == Finding::Holds
         });
-        let best = *open
+        let best = *contenders
             .iter()
-            .min_by_key(|it| search.rank(**it, Finding::Holds))?;
+            .min_by_key(|number| search.rank(**number, Finding::Holds))?;
         // A change with a remark is often luck, so it gets more runs.
-        let times = if search.remark(best).is_some() { 3 } else { 1 };
-        search.judge.budget.events = times * Budget::OFFER.events;
-        search.judge.budget.seeds = times * Budget::OFFER.seeds;
+        let factor = if search.remark(best).is_some() { 3 } else { 1 };
+        search.judge.budget.events = factor * Budget::OFFER.events;
+        search.judge.budget.seeds = factor * Budget::OFFER.seeds;
         if search.judgement(best).is_settled() || judge(&mut search, best, Depth::Verdict).is_none()
         {
             let first = *search.advice().first()?;
-            let is_usable =
-                search.judgement(first).finding() == Finding::Holds && !search.drawbacks(first)[0];
+            let is_usable = search.judgement(first).finding() == Finding::Holds
+                && !search.drawbacks(first).ends_writes;
             return is_usable.then(|| search.fix(first).clone());
         }
     }

@@ -1,4 +1,7 @@
-//! Fixes that change the application, and not the store: its hand-overs, its refills and its pools.
+//! Fixes that change the application instead of the database: hand-overs between clients, cache refills and connection pools.
+//!
+//! Each function returns changes of the scenario's document, as JSON pointers with new values. A request's `via` field pins it
+//! to one replica.
 
 use serde_json::{Value as Json, json};
 
@@ -16,43 +19,44 @@ pub(super) fn changes(
     scenario: &Scenario,
     refused: &[OpId],
 ) -> Option<Vec<(String, Json)>> {
-    let of_pools = |name: &str, value: Json| {
+    let set_in_pools = |name: &str, value: Json| {
         let clients = scenario.client_ids();
-        let pools = clients.filter(|client| {
+        let pooled = clients.filter(|client| {
             scenario.pool(*client).is_some() || refused.iter().any(|op| op.client == *client)
         });
-        let change = pools.map(|it| (format!("/clients/{}/pool/{name}", it.0), value.clone()));
-        change.chain(unpinned(scenario, refused)).collect()
+        let pointers = pooled.map(|client| format!("/clients/{}/pool/{name}", client.0));
+        let changes = pointers.map(|pointer| (pointer, value.clone()));
+        changes.chain(unpinned(scenario, refused)).collect()
     };
     let changes: Vec<(String, Json)> = match id {
         "pass_token" => pass_token(scenario),
         "refill_from_leader" => refill_from_leader(scenario),
-        "reconnect" => of_pools("reconnect_on_refusal", json!(true)),
-        "pool_lifetime" => of_pools("lifetime_ms", json!(LIFETIME_MS)),
+        "reconnect" => set_in_pools("reconnect_on_refusal", json!(true)),
+        "pool_lifetime" => set_in_pools("lifetime_ms", json!(LIFETIME_MS)),
         _ => return None,
     };
     (!changes.is_empty()).then_some(changes)
 }
 
-/// All steps of the clients of these operations, without their `via`.
+/// The changes that remove `via` from all steps of the clients of these operations.
 pub(super) fn unpinned(scenario: &Scenario, operations: &[OpId]) -> Vec<(String, Json)> {
     let steps = scenario
         .step_ops()
         .filter(|op| operations.iter().any(|other| other.client == op.client));
     let pointers = steps.map(pointer_of);
     pointers
-        .filter_map(|it| without_via(scenario, it))
+        .filter_map(|pointer| without_via(scenario, pointer))
         .collect()
 }
 
-/// `via` overrules a policy. So a fix that sets one takes `via` from the requests that it is about. With one leader, that is
-/// only a new policy for a read at a follower. For other requests, `via` says whom the client takes for the leader.
+/// The changes that remove `via` from the requests that `changes` give a new routing policy, because `via` would overrule it.
+/// With one leader, that applies only to reads at a follower. For other requests, `via` says whom the client takes for the leader.
 pub(super) fn rerouted(scenario: &Scenario, changes: &[(String, Json)]) -> Vec<(String, Json)> {
     let document = &scenario.document;
-    let change = |policy: &str| changes.iter().find(|(pointer, _)| pointer == policy);
+    let change_at = |policy: &str| changes.iter().find(|(pointer, _)| pointer == policy);
     let is_rerouted = |request: &String| {
         let is_read = document.pointer(&format!("{request}/read")).is_some();
-        let policy = change(if is_read {
+        let policy = change_at(if is_read {
             "/reads/policy"
         } else {
             "/writes/policy"
@@ -63,8 +67,9 @@ pub(super) fn rerouted(scenario: &Scenario, changes: &[(String, Json)]) -> Vec<(
                 if is_read && scenario.settings.reads != ReadPolicy::Leader =>
             {
                 let via = document.pointer(&format!("{request}/via"));
-                let policy = policy.or(change(&format!("{request}/read_policy")));
-                policy.is_some_and(|(_, it)| it.as_str() != fields::READ_POLICY.chosen(document))
+                let policy = policy.or(change_at(&format!("{request}/read_policy")));
+                let current = fields::READ_POLICY.chosen(document);
+                policy.is_some_and(|(_, value)| value.as_str() != current)
                     && via.is_some_and(|via| via != scenario.names.node(NodeId(0)))
             }
             _ => false,
@@ -73,11 +78,11 @@ pub(super) fn rerouted(scenario: &Scenario, changes: &[(String, Json)]) -> Vec<(
     let entries = scenario
         .script
         .iter()
-        .map(|it| format!("/script/{}", it.entry));
+        .map(|scripted| format!("/script/{}", scripted.entry));
     let requests = scenario.step_ops().map(pointer_of).chain(entries);
     let requests = requests.filter(is_rerouted);
     requests
-        .filter_map(|it| without_via(scenario, it))
+        .filter_map(|pointer| without_via(scenario, pointer))
         .collect()
 }
 
@@ -88,41 +93,38 @@ fn without_via(scenario: &Scenario, pointer: String) -> Option<(String, Json)> {
 }
 
 /// Whether the applications of two scenarios with the same steps behave differently.
-pub(super) fn differ(one: &Scenario, other: &Scenario) -> bool {
-    let of_clients = |scenario: &Scenario| {
-        let all = scenario.client_ids();
-        Vec::from_iter(all.map(|it| (scenario.pool(it), scenario.own_read_policies(it))))
+pub(super) fn differ(a: &Scenario, b: &Scenario) -> bool {
+    let client_settings = |scenario: &Scenario| {
+        let ids = scenario.client_ids();
+        Vec::from_iter(ids.map(|id| (scenario.pool(id), scenario.own_read_policies(id))))
     };
-    let of_step = |it: &Scenario, op| {
-        (
-            it.handover(op),
-            it.own_read_policy(op),
-            it.refill_source(op),
-        )
+    let step_settings = |scenario: &Scenario, op| {
+        let policy = scenario.own_read_policy(op);
+        (scenario.handover(op), policy, scenario.refill_source(op))
     };
-    of_clients(one) != of_clients(other)
-        || (one.step_ops()).any(|op| of_step(one, op) != of_step(other, op))
+    client_settings(a) != client_settings(b)
+        || (a.step_ops()).any(|op| step_settings(a, op) != step_settings(b, op))
 }
 
-/// Every hand-over carries the token, and its receiver's reads use it.
+/// Makes every hand-over carry the session token, and makes its receiver's reads use it.
 fn pass_token(scenario: &Scenario) -> Vec<(String, Json)> {
     let mut changes = Vec::new();
     for handover in scenario.handovers() {
         changes.push((pointer_of(handover.to) + "/after/token", json!(true)));
         let policy = scenario.own_read_policy(handover.to);
-        let place = format!("/clients/{}/read_policy", handover.to.client.0);
+        let pointer = format!("/clients/{}/read_policy", handover.to.client.0);
         let is_enough = matches!(
             policy.unwrap_or(scenario.settings.reads),
             ReadPolicy::SessionToken { .. } | ReadPolicy::Leader
         );
-        if !is_enough && changes.iter().all(|(other, _)| *other != place) {
-            changes.push((place, json!("session_token")));
+        if !is_enough && changes.iter().all(|(other, _)| *other != pointer) {
+            changes.push((pointer, json!("session_token")));
         }
     }
     changes
 }
 
-/// The reads whose values are stored go to the leader.
+/// Sends the reads whose values refill a cache to the leader.
 fn refill_from_leader(scenario: &Scenario) -> Vec<(String, Json)> {
     let read_before = |op: OpId| {
         let source = scenario.refill_source(op)?;

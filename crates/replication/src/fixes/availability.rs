@@ -1,4 +1,5 @@
-//! When clients got their answers. A promise is easy to keep if they get none, so the judge has to know.
+//! Tracks under which faults writes and reads succeed. A promise is easy to keep if no request succeeds, so the judge of
+//! fixes has to know.
 
 use serde::{Deserialize, Serialize};
 use text::language::listed;
@@ -28,17 +29,27 @@ pub(super) struct Availability {
 /// The faults at one moment. The sets of nodes are bits.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct Faults {
-    /// Crashed or paused.
+    /// The nodes that are crashed or paused.
     down: u16,
     cut_off: u16,
-    /// Whether there has been any so far.
+    /// Whether there has been any fault so far.
     have_begun: bool,
+}
+
+/// A client's progress while the records of a run are scanned.
+#[derive(Clone, Copy, Default)]
+struct ClientProgress {
+    /// The kind of its open operation.
+    kind: usize,
+    /// The faults when that operation began.
+    faults: Faults,
+    /// By kind: whether its last operation was a scripted one that succeeded.
+    last_succeeded: [bool; 2],
 }
 
 impl Availability {
     pub fn add(&mut self, run: &dyn Run) {
-        // By client: the kind and the faults of its open operation, and whether its last one of each kind succeeded.
-        let mut clients = [(WRITES, Faults::default(), [false; 2]); *limits::CLIENTS.end()];
+        let mut clients = [ClientProgress::default(); *limits::CLIENTS.end()];
         let mut faults = Faults::default();
         for record in run.records() {
             match record.kind {
@@ -52,25 +63,25 @@ impl Availability {
                 Kind::Healed { from, to } => faults.cut_off &= !(from.nodes | to.nodes),
                 Kind::Invoked { op, action } => {
                     let client = &mut clients[usize::from(op.client.0)];
-                    (client.0, client.1) =
-                        (usize::from(matches!(action, Action::Read { .. })), faults);
+                    client.kind = usize::from(matches!(action, Action::Read { .. }));
+                    client.faults = faults;
                 }
                 Kind::Ended { op, outcome } => {
-                    let (kind, at_begin, last) = &mut clients[usize::from(op.client.0)];
+                    let client = &mut clients[usize::from(op.client.0)];
                     let succeeded = matches!(outcome, Outcome::Written { .. } | Outcome::Answered);
-                    last[*kind] = succeeded && op.number >= OpId::SCRIPTED;
+                    client.last_succeeded[client.kind] = succeeded && op.number >= OpId::SCRIPTED;
                     // It is no outage if a fault interrupts an operation, or if the story holds back its messages.
-                    let is_undisturbed = *at_begin == faults
+                    let is_undisturbed = client.faults == faults
                         && (faults.have_begun || run.scenario().deliveries.is_empty());
                     if succeeded || is_undisturbed {
-                        self.note(*kind, (*at_begin, succeeded));
+                        self.record(client.kind, client.faults, succeeded);
                     }
                 }
                 _ => {}
             }
         }
         for kind in [WRITES, READS] {
-            self.at_end[kind] |= clients.iter().any(|it| it.2[kind]);
+            self.at_end[kind] |= clients.iter().any(|client| client.last_succeeded[kind]);
         }
         self.has_leader |= run
             .nodes()
@@ -80,33 +91,35 @@ impl Availability {
 
     pub fn append(&mut self, other: &Availability) {
         for kind in [WRITES, READS] {
-            other.periods[kind]
-                .iter()
-                .for_each(|it| self.note(kind, *it));
+            for &(faults, succeeded) in &other.periods[kind] {
+                self.record(kind, faults, succeeded);
+            }
             self.at_end[kind] |= other.at_end[kind];
         }
         self.has_leader |= other.has_leader;
     }
 
-    fn note(&mut self, kind: usize, (faults, succeeded): (Faults, bool)) {
-        match self.periods[kind].iter_mut().find(|it| it.0 == faults) {
-            Some(period) => period.1 |= succeeded,
+    fn record(&mut self, kind: usize, faults: Faults, succeeded: bool) {
+        let mut periods = self.periods[kind].iter_mut();
+        match periods.find(|(other, _)| *other == faults) {
+            Some((_, has_succeeded)) => *has_succeeded |= succeeded,
             None => self.periods[kind].push((faults, succeeded)),
         }
     }
 
     /// The faults under which no operation of a kind has succeeded, in order.
     pub fn outages(&self, kind: usize) -> impl DoubleEndedIterator<Item = Faults> {
-        self.periods[kind].iter().filter(|it| !it.1).map(|it| it.0)
+        let periods = self.periods[kind].iter();
+        periods.filter_map(|(faults, succeeded)| (!succeeded).then_some(*faults))
     }
 
     /// The last faults under which writes succeeded `before` a change, and no longer do.
     pub fn new_outage(&self, before: &Availability) -> Option<Faults> {
         match self.periods[WRITES].last() {
-            Some(last) if before.at_end[WRITES] && !self.at_end[WRITES] => Some(last.0),
+            Some((faults, _)) if before.at_end[WRITES] && !self.at_end[WRITES] => Some(*faults),
             _ => self
                 .outages(WRITES)
-                .rfind(|it| before.periods[WRITES].contains(&(*it, true))),
+                .rfind(|faults| before.periods[WRITES].contains(&(*faults, true))),
         }
     }
 
@@ -126,14 +139,14 @@ impl Faults {
         self.have_begun && self.down | self.cut_off == 0
     }
 
-    /// That writes stop under these faults, as a clause.
+    /// A clause that says that writes stop under these faults.
     pub fn stop_writes(self, scenario: &Scenario) -> String {
         let [down, cut_off] = [self.down, self.cut_off & !self.down].map(|set| {
             let members = scenario
                 .structure
                 .replicas()
-                .filter(|it| set & it.bit() != 0);
-            Vec::from_iter(members.map(|it| scenario.names.node(it)))
+                .filter(|node| set & node.bit() != 0);
+            Vec::from_iter(members.map(|node| scenario.names.node(node)))
         });
         match (down.len(), cut_off.len()) {
             (1, _) if scenario.structure.nodes == 2 => {

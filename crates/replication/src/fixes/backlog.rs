@@ -1,4 +1,4 @@
-//! Lets a new leader apply its backlog before it answers.
+//! A part of the fix `backlog_first`, with which a new leader applies its backlog of writes before it answers reads.
 
 use serde_json::{Value as Json, json};
 
@@ -6,16 +6,18 @@ use crate::run::Run;
 use crate::scenario::read::applications::pointer_of;
 use crate::trace::Kind;
 
-/// The steps that `ask` a new leader by name, as reads for the leader. Otherwise a trial with other timings would read there
-/// before the promotion, and blame the fix for a follower's lag.
-pub(super) fn held_reads(run: &dyn Run) -> Vec<(String, Json)> {
-    let (document, mut promoted, mut changes) = (&run.scenario().document, 0, Vec::new());
+/// The changes that turn each step that names a newly promoted leader in `ask` into a read for whoever leads. Otherwise a trial
+/// with other timings would read at that replica before its promotion, and blame the fix for a follower's lag.
+pub(super) fn reads_to_leader(run: &dyn Run) -> Vec<(String, Json)> {
+    let (document, mut changes) = (&run.scenario().document, Vec::new());
+    let mut new_leader = None;
     for record in run.records() {
         match record.kind {
+            // Epoch 1 is that of the first leader.
             Kind::Promoted {
                 node, epoch: 2.., ..
-            } => promoted = node.bit(),
-            Kind::Served { node, op, .. } if promoted == node.bit() => {
+            } => new_leader = Some(node),
+            Kind::Served { node, op, .. } if new_leader == Some(node) => {
                 let pointer = pointer_of(op);
                 let mut step = document.pointer(&pointer).cloned().unwrap_or_default();
                 if let Some(ask) = step.as_object_mut().and_then(|step| step.remove("ask")) {

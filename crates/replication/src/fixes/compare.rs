@@ -1,4 +1,4 @@
-//! Describes what a change did to a run.
+//! Compares a run before and after a fix: the effect on the promises, on the cost, and on the final values.
 //!
 //! If a change leaves a promise untested, it does not keep the promise. The exception is writes that no
 //! longer conflict. If a change keeps the promise but breaks another one, the comparison says so.
@@ -8,7 +8,8 @@ use text::number::count;
 use text::time::duration;
 use text::{msg, tr};
 
-use super::trial::{Price, Standing, Trial};
+use super::cost::{Price, failure_increase, operation_count};
+use super::trial::{Standing, Trial};
 use crate::measure::{Latency, Operations};
 use crate::promise::{Promise, State};
 
@@ -66,12 +67,12 @@ pub fn compare(before: &Trial, after: &Trial, promise: Promise) -> Comparison {
         effect => effect,
     };
     let mut verdict = match effect {
-        FixEffect::Broken => broken(standing),
+        FixEffect::Broken => broken_text(standing),
         FixEffect::Untested => {
             tr!(context: "said of a promise", "no longer tested: {why}", why = why_untested(&after.price))
         }
         _ if let Some(how) = untested_cure(before, after, promise) => format!("kept: {how}"),
-        FixEffect::Kept | FixEffect::KeptBut => kept(standing),
+        FixEffect::Kept | FixEffect::KeptBut => kept_text(standing),
     };
     if !now_broken.is_empty() {
         let and = if effect == FixEffect::KeptBut {
@@ -92,7 +93,7 @@ pub fn compare(before: &Trial, after: &Trial, promise: Promise) -> Comparison {
         now_broken,
         also_kept,
         price: price_changes(&before.price, &after.price),
-        truth: truth(before, after),
+        truth: final_value_changes(before, after),
     }
 }
 
@@ -102,11 +103,12 @@ pub(super) fn untested_cure(
     after: &Trial,
     promise: Promise,
 ) -> Option<&'static str> {
-    // A conflict tests this promise, and it is the system that lets two writes conflict.
-    (promise == Promise::NoSilentOverwrite
-        && after.price.writes.ok >= before.price.writes.ok.max(2))
-    .then_some(msg!("the writes no longer conflict"))
-    .filter(|_| is_tested(before.of(promise)) && !is_tested(after.of(promise)))
+    // Only a conflict tests this promise. So it is a cure if as many writes succeed, and they no longer conflict.
+    let is_cure = promise == Promise::NoSilentOverwrite
+        && after.price.writes.ok >= before.price.writes.ok.max(2)
+        && is_tested(before.of(promise))
+        && !is_tested(after.of(promise));
+    is_cure.then_some(msg!("the writes no longer conflict"))
 }
 
 /// What a change did to a promise, whatever it did to the others.
@@ -125,7 +127,7 @@ fn is_tested(standing: &Standing) -> bool {
     standing.checked > 0 && standing.state != State::Unknown
 }
 
-fn broken(standing: &Standing) -> String {
+fn broken_text(standing: &Standing) -> String {
     let Standing {
         checked,
         violations,
@@ -138,7 +140,7 @@ fn broken(standing: &Standing) -> String {
     }
 }
 
-fn kept(standing: &Standing) -> String {
+fn kept_text(standing: &Standing) -> String {
     let at_risk = match standing.state {
         State::AtRisk => "; one more crash could break it",
         _ => "",
@@ -154,113 +156,102 @@ fn times(times: u32) -> String {
 }
 
 fn why_untested(price: &Price) -> &'static str {
-    let none_done = |operations: &Operations| operations.ok == 0 && begun(operations) > 0;
-    let all_refused = |operations: &Operations| operations.refused == begun(operations);
-    match price {
-        Price { reads, .. } if none_done(reads) && all_refused(reads) => {
-            tr!("every read was refused")
-        }
-        Price { writes, .. } if none_done(writes) && all_refused(writes) => {
-            tr!("every write was refused")
-        }
-        Price { reads, .. } if none_done(reads) => tr!("no read was answered"),
-        Price { writes, .. } if none_done(writes) => tr!("no write heard “done”"),
-        _ => tr!("nothing that happens in the run tests it"),
+    let none_done = |operations: &Operations| operations.ok == 0 && operation_count(operations) > 0;
+    let all_refused = |operations: &Operations| operations.refused == operation_count(operations);
+    let Price { reads, writes, .. } = price;
+    if none_done(reads) && all_refused(reads) {
+        tr!("every read was refused")
+    } else if none_done(writes) && all_refused(writes) {
+        tr!("every write was refused")
+    } else if none_done(reads) {
+        tr!("no read was answered")
+    } else if none_done(writes) {
+        tr!("no write heard “done”")
+    } else {
+        tr!("nothing that happens in the run tests it")
     }
 }
 
-/// The number of operations.
-fn begun(operations: &Operations) -> u32 {
-    operations.ok + operations.refused + operations.unknown + operations.pending
-}
-
 /// A time that changed by less than one part in this many is not mentioned.
-const PART_OF_A_TIME: u64 = 20;
+const LATENCY_DIVISOR: u64 = 20;
 /// A change in fewer than one in this many operations is not mentioned.
-const PART_OF_ALL: u32 = 100;
+const COUNT_DIVISOR: u32 = 100;
 /// A share of the work that changed by fewer percentage points than this is not mentioned.
-const POINTS_OF_WORK: u32 = 5;
-/// If the share of failed operations rises by this many percentage points, the price names it.
-const POINTS_OF_FAILURES: u64 = 10;
-
-/// By how many times [`POINTS_OF_FAILURES`] a change raises the share of operations that fail.
-pub(super) fn more_fail(operations: [&Operations; 2]) -> u64 {
-    let percent =
-        |of: &Operations| u64::from(begun(of) - of.ok) * 100 / u64::from(begun(of).max(1));
-    let [was, is] = operations.map(percent);
-    is.saturating_sub(was) / POINTS_OF_FAILURES
-}
-
+const LOAD_POINTS_MIN: u32 = 5;
 /// The differences in the cost of runs, with a phrase for each. Small ones are left out, because any change
 /// of a run changes all figures a little.
 pub fn price_changes(before: &Price, after: &Price) -> Vec<String> {
     let mut phrases = Vec::new();
     // If many more fail, the others may seem faster only because the slow ones are missing.
-    let unless_flattered = |was: Option<Latency>, is: Option<Latency>, of: [&Operations; 2]| {
-        is.filter(|is| more_fail(of) == 0 || was.is_some_and(|was| is.p99 >= was.p99))
+    let unless_biased = |old: Option<Latency>, new: Option<Latency>, counts: [&Operations; 2]| {
+        new.filter(|new| failure_increase(counts) == 0 || old.is_some_and(|old| new.p99 >= old.p99))
     };
-    let (was, is) = (before.write_latency_us, after.write_latency_us);
-    let is = unless_flattered(was, is, [&before.writes, &after.writes]);
-    latency("writes", was, is, &mut phrases);
-    let (was, is) = (before.read_latency_us, after.read_latency_us);
-    let is = unless_flattered(was, is, [&before.reads, &after.reads]);
-    latency("reads", was, is, &mut phrases);
-    counts("write", &before.writes, &after.writes, &mut phrases);
-    counts("read", &before.reads, &after.reads, &mut phrases);
-    let (was, is) = (&before.busiest, &after.busiest);
-    match (was, is) {
-        (Some(was), Some(is)) if was.node != is.node => phrases.push(format!(
+    let (old, new) = (before.write_latency_us, after.write_latency_us);
+    let new = unless_biased(old, new, [&before.writes, &after.writes]);
+    add_latency_changes("writes", old, new, &mut phrases);
+    let (old, new) = (before.read_latency_us, after.read_latency_us);
+    let new = unless_biased(old, new, [&before.reads, &after.reads]);
+    add_latency_changes("reads", old, new, &mut phrases);
+    add_count_changes("write", &before.writes, &after.writes, &mut phrases);
+    add_count_changes("read", &before.reads, &after.reads, &mut phrases);
+    match (&before.busiest, &after.busiest) {
+        (Some(old), Some(new)) if old.node != new.node => phrases.push(format!(
             "{} has most to do, {} % of it (before: {}, {} %)",
-            is.node,
-            is.percent(),
-            was.node,
-            was.percent()
+            new.node,
+            new.percent(),
+            old.node,
+            old.percent()
         )),
-        (Some(was), Some(is)) if was.percent().abs_diff(is.percent()) < POINTS_OF_WORK => {}
-        (Some(was), Some(is)) => phrases.push(format!(
+        (Some(old), Some(new)) if old.percent().abs_diff(new.percent()) < LOAD_POINTS_MIN => {}
+        (Some(old), Some(new)) => phrases.push(format!(
             "{} has {} % of the work (before: {} %)",
-            is.node,
-            is.percent(),
-            was.percent()
+            new.node,
+            new.percent(),
+            old.percent()
         )),
         _ => {}
     }
     phrases
 }
 
-fn latency(what: &str, was: Option<Latency>, is: Option<Latency>, phrases: &mut Vec<String>) {
+fn add_latency_changes(
+    what: &str,
+    was: Option<Latency>,
+    is: Option<Latency>,
+    phrases: &mut Vec<String>,
+) {
     let (Some(was), Some(is)) = (was, is) else {
         return;
     };
-    let mut say = |which: &str, was: u64, is: u64| {
-        let has_changed = was.abs_diff(is) * PART_OF_A_TIME >= was.max(1);
+    let mut add_phrase = |which: &str, was: u64, is: u64| {
+        let has_changed = was.abs_diff(is) * LATENCY_DIVISOR >= was.max(1);
         let (was, is) = (duration(was), duration(is));
         if has_changed && was != is {
             phrases.push(format!("{which} {what} took up to {is} (before: {was})"));
         }
     };
     if (was.p50, is.p50) == (was.p99, is.p99) {
-        say("the", was.p99, is.p99);
+        add_phrase("the", was.p99, is.p99);
     } else {
-        say("half of the", was.p50, is.p50);
-        say("99 % of the", was.p99, is.p99);
+        add_phrase("half of the", was.p50, is.p50);
+        add_phrase("99 % of the", was.p99, is.p99);
     }
 }
 
-fn counts(what: &str, was: &Operations, is: &Operations, phrases: &mut Vec<String>) {
-    let all = begun(is);
+fn add_count_changes(what: &str, was: &Operations, is: &Operations, phrases: &mut Vec<String>) {
+    let all = operation_count(is);
     let s = if all == 1 { "" } else { "s" };
-    let mut say = |is: u32, was: u32, how: &str| {
-        if is != was && is.abs_diff(was) >= all / PART_OF_ALL {
+    let mut add_phrase = |is: u32, was: u32, how: &str| {
+        if is != was && is.abs_diff(was) >= all / COUNT_DIVISOR {
             phrases.push(format!("{is} of {all} {what}{s} {how} (before: {was})"));
         }
     };
-    say(is.refused, was.refused, "refused");
-    say(is.unknown, was.unknown, "without an answer in time");
-    say(is.pending, was.pending, "still waiting at the end");
+    add_phrase(is.refused, was.refused, "refused");
+    add_phrase(is.unknown, was.unknown, "without an answer in time");
+    add_phrase(is.pending, was.pending, "still waiting at the end");
 }
 
-fn truth(before: &Trial, after: &Trial) -> Vec<String> {
+fn final_value_changes(before: &Trial, after: &Trial) -> Vec<String> {
     let changed = before.truth.iter().zip(&after.truth);
     changed
         .filter(|(was, is)| was != is)
@@ -283,7 +274,7 @@ mod tests {
         let changes = |was: u64, is: u64| {
             let [was, is] = [was, is].map(|us| Some(Latency { p50: us, p99: us }));
             let mut phrases = Vec::new();
-            latency("writes", was, is, &mut phrases);
+            add_latency_changes("writes", was, is, &mut phrases);
             phrases.len()
         };
         assert_eq!([changes(10_500, 11_400), changes(10_400, 11_400)], [0, 1]);

@@ -1,4 +1,6 @@
-//! Computes the changes of fixes that depend on the scenario.
+//! Computes the changes of the fixes that depend on the scenario, such as a timeout that is four times the current one.
+//!
+//! Fixes are named by their ids in `fixes.json`. A change is a JSON pointer into the scenario's document, with a new value.
 
 use serde_json::{Value as Json, json};
 
@@ -13,8 +15,7 @@ use crate::scenario::{
 
 type Changes = Vec<(String, Json)>;
 
-/// The changes from the data, without those that make no difference here. `None` if the fix makes no sense
-/// for the scenario.
+/// Adapts the changes that `fixes.json` lists for a fix to the scenario. `None` if the fix makes no sense there.
 pub(super) fn fitted(id: &str, mut changes: Changes, scenario: &Scenario) -> Option<Changes> {
     let settings = &scenario.settings;
     // If the scenario already has leases, it keeps its own values.
@@ -32,7 +33,7 @@ pub(super) fn fitted(id: &str, mut changes: Changes, scenario: &Scenario) -> Opt
     if let Ack::InSync { min: 3.., .. } = settings.ack {
         changes.retain(|(pointer, _)| pointer != fields::ACK_MIN.pointer);
     }
-    // In a long story, the usual reports would make the runs too large to prove anything.
+    // In a story of more than 100 s, lag reports at the usual rate would make the runs too large to prove anything. So there are 200.
     if id == "lag_budget"
         && scenario.limits.time.0 > 100_000_000
         && !matches!(settings.reads, ReadPolicy::LagBudget { .. })
@@ -42,7 +43,7 @@ pub(super) fn fitted(id: &str, mut changes: Changes, scenario: &Scenario) -> Opt
             json!(scenario.limits.time.0 / 200_000),
         ));
     }
-    let means_something = match id {
+    let is_applicable = match id {
         // Without faults, no leader is replaced.
         "fencing" | "lease_reads" | "quorum_and_fencing" => can_fail_over(scenario),
         // One replica of two is no majority, so this would only turn failover off.
@@ -58,36 +59,37 @@ pub(super) fn fitted(id: &str, mut changes: Changes, scenario: &Scenario) -> Opt
         "each_region" => scenario.structure.regions > 1,
         _ => true,
     };
-    (means_something && !changes.is_empty()).then_some(changes)
+    (is_applicable && !changes.is_empty()).then_some(changes)
 }
 
-/// For fixes whose changes the data leaves open: the changes, and the number in the fix's name.
+/// Computes a fix for which `fixes.json` lists no changes. Returns the number for the fix's name (0 if it has none), and the changes.
 pub(super) fn changes(
     id: &str,
     scenario: &Scenario,
     done_twice: &[OpId],
 ) -> Option<(u64, Changes)> {
     let settings = &scenario.settings;
-    let timeout = |us: u64| (us / 1000).clamp(1, *limits::TIMEOUT_MS.end());
-    let one =
+    let timeout_ms = |us: u64| (us / 1000).clamp(1, *limits::TIMEOUT_MS.end());
+    let set_number =
         |pointer: &str, number: u64| Some((number, vec![(pointer.to_owned(), json!(number))]));
     let (n, w, r) = (scenario.structure.copies, settings.w, settings.r);
     match id {
         "leader_after_write" if !matches!(settings.reads, ReadPolicy::LeaderAfterWrite { .. }) => {
-            let (window_ms, mut changes) = one("/reads/window_ms", timeout(window_us(scenario)))?;
+            let (window_ms, mut changes) =
+                set_number("/reads/window_ms", timeout_ms(window_us(scenario)))?;
             changes.insert(0, ("/reads/policy".to_owned(), json!("leader_after_write")));
             Some((window_ms, changes))
         }
         "longer_window" => match settings.reads {
-            ReadPolicy::LeaderAfterWrite { window_us: now_us } => one(
+            ReadPolicy::LeaderAfterWrite { window_us: old_us } => set_number(
                 "/reads/window_ms",
-                timeout(window_us(scenario).max(2 * now_us)),
+                timeout_ms(window_us(scenario).max(2 * old_us)),
             ),
             _ => None,
         },
         "faster_reports" => match settings.reads {
             ReadPolicy::LagBudget { report_us, .. } => {
-                one("/reads/report_ms", timeout(report_us / 4))
+                set_number("/reads/report_ms", timeout_ms(report_us / 4))
             }
             _ => None,
         },
@@ -97,36 +99,38 @@ pub(super) fn changes(
             if can_fail_over(scenario)
                 && 8 * settings.failure_timeout_us < scenario.limits.time.0 =>
         {
-            one(
+            set_number(
                 "/protocol/failure_timeout_ms",
-                timeout(4 * settings.failure_timeout_us),
+                timeout_ms(4 * settings.failure_timeout_us),
             )
         }
         "backlog_first" | "no_empty_leader" | "followers_confirm" | "steps_down" => {
-            Some((0, of_real_systems(id, scenario)?))
+            Some((0, real_system_changes(id, scenario)?))
         }
         "read_first" => Some((0, super::siblings::read_first(scenario))),
         "together" => together(scenario),
         "idempotency_key" => idempotency_key(scenario, done_twice),
         "right_clocks" => {
             let reset = |entry| (format!("/script/{entry}/by_ms"), json!(0));
-            wrong_clocks(scenario)
-                .next()
-                .map(|_| (0, wrong_clocks(scenario).map(reset).collect()))
+            let changes = Changes::from_iter(wrong_clocks(scenario).map(reset));
+            (!changes.is_empty()).then_some((0, changes))
         }
-        "client_timestamps" => wrong_clocks(scenario)
-            .next()
-            .map(|_| (0, client_timestamps(scenario))),
+        "client_timestamps" if wrong_clocks(scenario).next().is_some() => {
+            Some((0, client_timestamps(scenario)))
+        }
         "switchover" => Some((0, switchover(scenario)?)),
         "working_backups" => {
             let failing = settings.backups?.failing;
             failing.then(|| (0, vec![("/backups/failing".to_owned(), json!(false))]))
         }
-        "more_backups" => one("/backups/every_ms", timeout(settings.backups?.every_us / 4)),
+        "more_backups" => set_number(
+            "/backups/every_ms",
+            timeout_ms(settings.backups?.every_us / 4),
+        ),
         "longer_hints" => {
-            let longer_ms = timeout(10 * settings.hint_expires_us);
-            (settings.sloppy && longer_ms * 1000 > settings.hint_expires_us).then_some(())?;
-            one("/protocol/hint_expires_ms", longer_ms)
+            let longer_ms = timeout_ms(10 * settings.hint_expires_us);
+            let helps = settings.sloppy && longer_ms * 1000 > settings.hint_expires_us;
+            helps.then(|| set_number("/protocol/hint_expires_ms", longer_ms))?
         }
         "higher_r" => {
             let r = if w + r > n { n } else { n - w + 1 };
@@ -163,9 +167,9 @@ fn window_us(scenario: &Scenario) -> u64 {
         let distance_us = network.distances_us.iter().copied().max().unwrap_or(0);
         let usual_us = network.replication.seldom_more_us() + settings.disk.seldom_more_us();
         // Followers may hear of a commit only with the next heartbeat.
-        let is_told_late = settings.visible == Visible::OnCommit && !announces;
-        let untold_us = u64::from(is_told_late) * settings.heartbeat_us;
-        2 * usual_us + settings.apply_us + spike_us + distance_us + untold_us
+        let awaits_heartbeat = settings.visible == Visible::OnCommit && !announces;
+        let heartbeat_us = u64::from(awaits_heartbeat) * settings.heartbeat_us;
+        2 * usual_us + settings.apply_us + spike_us + distance_us + heartbeat_us
     };
     let (mut lag_us, mut slower_us) = (longest_us(&scenario.settings), 0);
     for entry in &scenario.script {
@@ -212,25 +216,26 @@ pub(super) fn quorums(scenario: &Scenario, w: Option<u8>, r: Option<u8>) -> Chan
     for (name, number) in [("w", w), ("r", r)] {
         let Some(number) = number else { continue };
         changes.push((format!("/protocol/{name}"), json!(number)));
-        let (place, scope) = match name {
+        let (scope_pointer, scope) = match name {
             "w" => ("/protocol/write_quorum", scenario.settings.write_quorum),
             _ => ("/protocol/read_quorum", scenario.settings.read_quorum),
         };
         if scope != QuorumScope::All {
-            changes.push((place.to_owned(), json!(name)));
+            changes.push((scope_pointer.to_owned(), json!(name)));
         }
-        let mut own = |place: String| {
-            let pointer = format!("{place}/{name}");
+        let mut set_in_request = |request: String| {
+            let pointer = format!("{request}/{name}");
             if scenario.document.pointer(&pointer).is_some() {
                 changes.push((pointer, json!(number)));
             }
         };
         for (client, plan) in scenario.clients.iter().enumerate() {
             if let Does::Steps(steps) = &plan.does {
-                (0..steps.len()).for_each(|step| own(format!("/clients/{client}/does/{step}")));
+                (0..steps.len())
+                    .for_each(|step| set_in_request(format!("/clients/{client}/does/{step}")));
             }
         }
-        (0..scenario.script.len()).for_each(|entry| own(format!("/script/{entry}")));
+        (0..scenario.script.len()).for_each(|entry| set_in_request(format!("/script/{entry}")));
     }
     changes
 }
@@ -246,36 +251,29 @@ fn smaller_budget(scenario: &Scenario) -> Option<(u64, Changes)> {
         return Some((half, vec![("/reads/paths".to_owned(), path)]));
     }
     let mut changes = Vec::new();
-    for (path, of) in paths.iter().enumerate() {
-        if let Some(max_us) = of.max_us {
+    for (path, budget) in paths.iter().enumerate() {
+        if let Some(max_us) = budget.max_us {
             changes.push((format!("/reads/paths/{path}/max_ms"), json!(max_us / 2000)));
         }
-        if let Some(max) = of.max_entries {
+        if let Some(max) = budget.max_entries {
             changes.push((format!("/reads/paths/{path}/max_entries"), json!(max / 2)));
         }
     }
     Some((0, changes))
 }
 
-/// Puts all keys of a view into one partition. Views that share a key share the partition.
+/// Puts all keys of a read into one partition. Reads that share a key share the partition.
 fn together(scenario: &Scenario) -> Option<(u64, Changes)> {
     if scenario.structure.partitions < 2 {
         return None;
     }
     let mut groups: Vec<KeySet> = Vec::new();
-    for view in views(scenario) {
-        let (meets, others): (Vec<KeySet>, Vec<KeySet>) = groups
+    for read_keys in read_key_sets(scenario) {
+        let (overlapping, others): (Vec<KeySet>, Vec<KeySet>) = groups
             .into_iter()
-            .partition(|group| view.iter().any(|key| group.contains(key)));
-        let all = meets
-            .into_iter()
-            .flat_map(|group| group.iter().collect::<Vec<_>>());
-        let group = all
-            .chain(view.iter())
-            .fold(KeySet::default(), |mut set, key| {
-                set.insert(key);
-                set
-            });
+            .partition(|group| read_keys.iter().any(|key| group.contains(key)));
+        let keys = overlapping.iter().flat_map(|group| group.iter());
+        let group = keys.chain(read_keys.iter()).collect();
         groups = others;
         groups.push(group);
     }
@@ -296,17 +294,18 @@ fn together(scenario: &Scenario) -> Option<(u64, Changes)> {
 /// twice, unless the monitor has found that it was `done_twice`.
 fn idempotency_key(scenario: &Scenario, done_twice: &[OpId]) -> Option<(u64, Changes)> {
     let mut changes = Vec::new();
-    let taken = |key: &String| scenario.names.idempotency_keys.contains(key);
+    let is_taken = |key: &String| scenario.names.idempotency_keys.contains(key);
     let mut keys = (1..)
         .map(|number| format!("once-{number}"))
-        .filter(|key| !taken(key));
+        .filter(|key| !is_taken(key));
     for (client, plan) in scenario.clients.iter().enumerate() {
         let Does::Steps(steps) = &plan.does else {
             continue;
         };
-        let mut first_of: Vec<(usize, String)> = Vec::new();
-        for (place, step) in steps.iter().enumerate() {
-            let is_try = |step: usize| {
+        // The key of each step that has been repeated.
+        let mut assigned: Vec<(usize, String)> = Vec::new();
+        for (index, step) in steps.iter().enumerate() {
+            let was_done_twice = |step: usize| {
                 done_twice.contains(&OpId {
                     client: ClientId(client as u8),
                     number: step as u32,
@@ -314,29 +313,31 @@ fn idempotency_key(scenario: &Scenario, done_twice: &[OpId]) -> Option<(u64, Cha
             };
             let repeats = matches!(step.act.deed, ClientOperation::Write(..))
                 && step.when != When::default()
-                || is_try(place);
-            let first = (0..place).find(|other| {
-                steps[*other].act.deed == step.act.deed && (is_try(*other) || !is_try(place))
+                || was_done_twice(index);
+            let first = (0..index).find(|other| {
+                steps[*other].act.deed == step.act.deed
+                    && (was_done_twice(*other) || !was_done_twice(index))
             });
-            let (true, Some(first)) = (repeats, first) else {
+            if !repeats {
                 continue;
-            };
-            let mut give = |step: usize, key: &str| {
+            }
+            let Some(first) = first else { continue };
+            let mut assign = |step: usize, key: &str| {
                 let pointer = format!("/clients/{client}/does/{step}/idempotency_key");
                 changes.push((pointer, json!(key)));
             };
-            let known = first_of.iter().find(|(other, _)| *other == first);
+            let known = assigned.iter().find(|(other, _)| *other == first);
             let key = match (known, steps[first].act.idempotency_key) {
                 (Some((_, key)), _) => key.clone(),
                 (None, Some(key)) => scenario.names.idempotency_keys[usize::from(key.0)].clone(),
                 (None, None) => {
                     let key = keys.next()?;
-                    give(first, &key);
-                    first_of.push((first, key.clone()));
+                    assign(first, &key);
+                    assigned.push((first, key.clone()));
                     key
                 }
             };
-            give(place, &key);
+            assign(index, &key);
         }
     }
     (!changes.is_empty()).then_some((0, changes))
@@ -377,36 +378,36 @@ pub(super) fn has_unplanned_promotion(scenario: &Scenario) -> bool {
 fn switchover(scenario: &Scenario) -> Option<Changes> {
     let forces_all = scenario.settings.options.forces_promote;
     let forced = scenario.script.iter().filter(
-        |it| matches!(it.does, Intervention::Promote { forced, .. } if forced || forces_all),
+        |entry| matches!(entry.does, Intervention::Promote { forced, .. } if forced || forces_all),
     );
-    let mut changes =
-        Changes::from_iter(forced.map(|it| (format!("/script/{}/forced", it.entry), json!(false))));
-    changes
-        .first()
-        .filter(|_| !has_unplanned_promotion(scenario))?;
+    let pointers = forced.map(|scripted| format!("/script/{}/forced", scripted.entry));
+    let mut changes = Changes::from_iter(pointers.map(|pointer| (pointer, json!(false))));
+    if changes.is_empty() || has_unplanned_promotion(scenario) {
+        return None;
+    }
     changes.push((fields::FORCES_PROMOTE.pointer.to_owned(), json!(false)));
     Some(changes)
 }
 
 /// The keys of each read.
-fn views(scenario: &Scenario) -> Vec<KeySet> {
-    let mut views = Vec::new();
+fn read_key_sets(scenario: &Scenario) -> Vec<KeySet> {
+    let mut read_key_sets = Vec::new();
     for plan in &scenario.clients {
         match &plan.does {
             Does::Steps(steps) => {
-                views.extend(steps.iter().filter_map(|step| match step.act.deed {
+                read_key_sets.extend(steps.iter().filter_map(|step| match step.act.deed {
                     ClientOperation::Read(keys) => Some(keys),
                     ClientOperation::Write(..) => None,
                 }))
             }
-            Does::Random { keys, .. } => views.push(keys.iter().copied().collect()),
+            Does::Random { keys, .. } => read_key_sets.push(keys.iter().copied().collect()),
         }
     }
-    views
+    read_key_sets
 }
 
 /// The changes that only make sense beside what real systems do.
-fn of_real_systems(id: &str, scenario: &Scenario) -> Option<Vec<(String, Json)>> {
+fn real_system_changes(id: &str, scenario: &Scenario) -> Option<Vec<(String, Json)>> {
     let (settings, options) = (&scenario.settings, &scenario.settings.options);
     let set = |field: &fields::Field, value: Json| (field.pointer.to_owned(), value);
     match id {

@@ -1,4 +1,4 @@
-//! Adds up what runs cost their clients and replicas.
+//! The cost of runs (latencies, failed operations, load on replicas), and what a fix adds to it.
 
 use serde::{Deserialize, Serialize};
 
@@ -10,21 +10,53 @@ use crate::protocol::write_wait::write_quorum;
 use crate::scenario::{Ack, ProtocolKind, Scenario};
 use crate::trace::{Action, Kind, MessageKind, Outcome, Record};
 
-use super::compare::more_fail;
-use super::trial::{Load, Price};
+/// What a run cost its clients and its busiest replica.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Price {
+    /// The time from the beginning of a write until its client heard "done"; `None` if no write was
+    /// acknowledged.
+    pub write_latency_us: Option<Latency>,
+    /// The time from the beginning of a read to its answer; `None` if no read was answered.
+    pub read_latency_us: Option<Latency>,
+    /// How writes ended.
+    pub writes: Operations,
+    /// How reads ended.
+    pub reads: Operations,
+    /// The replica with the most work; `None` if there was no work.
+    pub busiest: Option<Load>,
+}
+
+/// The replica with the most work. In systems with leaders, the work is clients' requests. In leaderless
+/// systems, it is looking up and storing values.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Load {
+    /// The replica's name.
+    pub node: String,
+    /// How much of the work it did.
+    pub handled: u32,
+    /// All work together.
+    pub of: u32,
+}
+
+impl Load {
+    /// The replica's share of the work, in percent.
+    pub fn percent(&self) -> u32 {
+        (u64::from(self.handled) * 100 / u64::from(self.of.max(1))) as u32
+    }
+}
 
 /// What a fix makes clearly worse. Each pair is for writes and for reads.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ExtraCost {
-    /// Whether they now need every replica, so that one failure stops them.
+    /// Whether operations now need every replica, so that one failure stops them.
     pub needs_all: [bool; 2],
     /// Whether a leaderless quorum is larger than a majority, so that it survives fewer failures.
     exceeds_majority: bool,
-    /// How many more of them fail, in tenths of all.
+    /// How many more operations fail, in tenths of all.
     pub failures: [u64; 2],
     /// Whether that was measured around faults.
     pub has_faults: bool,
-    /// How much longer they take.
+    /// How much longer operations take.
     pub latency_us: [Option<Latency>; 2],
     /// If writes are now flushed before they are acknowledged: the disk's median time. The latency can't show it, because the
     /// engine also makes a cached write take that long.
@@ -34,33 +66,25 @@ pub struct ExtraCost {
 }
 
 impl ExtraCost {
-    /// Each argument is without the fix, and with it.
+    /// Compares two scenarios and their prices. In each pair, the first is without the fix, and the second with it.
     pub fn of(scenarios: [&Scenario; 2], [before, after]: &[Price; 2]) -> Self {
-        let [needed, needs] = scenarios.map(|it| match (it.structure.kind, it.settings.ack) {
-            (ProtocolKind::Leaderless, _) => {
-                [write_quorum(it), it.settings.r].map(|count| count == it.structure.copies)
-            }
-            (_, Ack::SemiSync { .. }) => [false; 2],
-            // It may wait for all members, but a group expels one that is down.
-            (_, Ack::Quorum) if !it.is_chain() => [it.structure.nodes <= 2, false],
-            (_, Ack::InSync { min, .. }) => [min == it.structure.nodes, false],
-            _ => [write_quorum(it) == it.structure.nodes, false],
-        });
-        let longer = |was: u64, is: u64| {
-            if is > was + was / 10 + 1_000 {
-                is - was
+        let [original, fixed] = scenarios;
+        let (needed, needs) = (needs_all_replicas(original), needs_all_replicas(fixed));
+        // An increase counts only if it exceeds 10 % plus a millisecond.
+        let increase_us = |old: u64, new: u64| {
+            if new > old + old / 10 + 1_000 {
+                new - old
             } else {
                 0
             }
         };
-        let slower = |(was, is): (Latency, Latency)| Latency {
-            p50: longer(was.p50, is.p50),
-            p99: longer(was.p99, is.p99),
+        let slower = |(old, new): (Latency, Latency)| Latency {
+            p50: increase_us(old.p50, new.p50),
+            p99: increase_us(old.p99, new.p99),
         };
-        let fixed = scenarios[1];
         let loads = before.busiest.as_ref().zip(after.busiest.as_ref());
         ExtraCost {
-            has_faults: super::workload::has_faults(scenarios[0]),
+            has_faults: super::workload::has_faults(original),
             exceeds_majority: fixed.structure.kind == ProtocolKind::Leaderless
                 && write_quorum(fixed).max(fixed.settings.r) > fixed.structure.copies / 2 + 1,
             needs_all: [0, 1].map(|kind| needs[kind] && !needed[kind]),
@@ -68,18 +92,17 @@ impl ExtraCost {
                 [&before.writes, &after.writes],
                 [&before.reads, &after.reads],
             ]
-            .map(more_fail),
+            .map(failure_increase),
             latency_us: [
                 before.write_latency_us.zip(after.write_latency_us),
                 before.read_latency_us.zip(after.read_latency_us),
             ]
             .map(|both| both.map(slower)),
-            flush_us: (scenarios[0].settings.flush_us.is_some()
-                && fixed.settings.flush_us.is_none())
-            .then(|| fixed.settings.disk.at(u64::MAX / 2)),
+            flush_us: (original.settings.flush_us.is_some() && fixed.settings.flush_us.is_none())
+                .then(|| fixed.settings.disk.at(u64::MAX / 2)),
             busier: loads
-                .filter(|(was, is)| is.percent() > was.percent() + 5)
-                .map(|(_, is)| is.node.clone()),
+                .filter(|(old, new)| new.percent() > old.percent() + 5)
+                .map(|(_, new)| new.node.clone()),
         }
     }
 
@@ -89,7 +112,7 @@ impl ExtraCost {
             .latency_us
             .iter()
             .flatten()
-            .map(|it| it.p50.max(it.p99))
+            .map(|latency| latency.p50.max(latency.p99))
             .chain(self.flush_us)
             .sum();
         [
@@ -99,6 +122,36 @@ impl ExtraCost {
             self.busier.is_some().into(),
         ]
     }
+}
+
+/// Whether writes, and whether reads, need every replica.
+fn needs_all_replicas(scenario: &Scenario) -> [bool; 2] {
+    let structure = &scenario.structure;
+    if structure.kind == ProtocolKind::Leaderless {
+        return [write_quorum(scenario), scenario.settings.r]
+            .map(|count| count == structure.copies);
+    }
+    let writes_need_all = match scenario.settings.ack {
+        Ack::SemiSync { .. } => false,
+        // It may wait for all members, but a group expels one that is down.
+        Ack::Quorum if !scenario.is_chain() => structure.nodes <= 2,
+        Ack::InSync { min, .. } => min == structure.nodes,
+        _ => write_quorum(scenario) == structure.nodes,
+    };
+    [writes_need_all, false]
+}
+
+/// How much a change raises the share of operations that fail, in whole steps of ten percentage points.
+pub(super) fn failure_increase(operations: [&Operations; 2]) -> u64 {
+    let [before, after] = operations.map(|counts| {
+        let all = operation_count(counts);
+        u64::from(all - counts.ok) * 100 / u64::from(all.max(1))
+    });
+    after.saturating_sub(before) / 10
+}
+
+pub(super) fn operation_count(operations: &Operations) -> u32 {
+    operations.ok + operations.refused + operations.unknown + operations.pending
 }
 
 /// The costs of any number of runs of one scenario.
@@ -112,29 +165,28 @@ pub(super) struct CostMeter {
     by_node: Vec<u32>,
 }
 
-/// Times, and how often each occurred, the shortest first. Times are cut to three digits, so that the list
+/// Latencies, and how often each occurred, the shortest first. They are cut to three digits, so that the list
 /// stays short for any number of runs.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 struct Times(Vec<(u64, u32)>);
 
 impl Times {
-    fn add(&mut self, us: u64, times: u32) {
+    fn add(&mut self, us: u64, count: u32) {
         let unit = 10u64.pow(us.max(1).ilog10().saturating_sub(2));
         let us = us / unit * unit;
         match self.0.binary_search_by(|(other, _)| other.cmp(&us)) {
-            Ok(place) => self.0[place].1 += times,
-            Err(place) => self.0.insert(place, (us, times)),
+            Ok(index) => self.0[index].1 += count,
+            Err(index) => self.0.insert(index, (us, count)),
         }
     }
 
     fn latency(&self) -> Option<Latency> {
-        let all: u64 = self.0.iter().map(|(_, times)| u64::from(*times)).sum();
+        let total: u64 = self.0.iter().map(|(_, count)| u64::from(*count)).sum();
         let nearest_rank = |percent: u64| {
-            let mut left = (all * percent).div_ceil(100);
-            let mut times = self.0.iter();
-            let found = times.find(|(_, times)| {
-                left = left.saturating_sub(u64::from(*times));
-                left == 0
+            let mut remaining = (total * percent).div_ceil(100);
+            let found = self.0.iter().find(|(_, count)| {
+                remaining = remaining.saturating_sub(u64::from(*count));
+                remaining == 0
             });
             found.map(|(us, _)| *us)
         };
@@ -154,14 +206,14 @@ impl CostMeter {
         for record in records {
             let node = match record.kind {
                 Kind::Invoked { op, action } => {
-                    let which = usize::from(matches!(action, Action::Read { .. }));
-                    open.insert(op, (which, record.at));
-                    self.ended[which].pending += 1;
+                    let op_kind = usize::from(matches!(action, Action::Read { .. }));
+                    open.insert(op, (op_kind, record.at));
+                    self.ended[op_kind].pending += 1;
                     continue;
                 }
                 Kind::Ended { op, outcome } => {
-                    if let Some((which, since)) = open.remove(op) {
-                        self.end(which, outcome, record.at.since_us(since));
+                    if let Some((op_kind, since)) = open.remove(op) {
+                        self.end(op_kind, outcome, record.at.since_us(since));
                     }
                     continue;
                 }
@@ -185,13 +237,13 @@ impl CostMeter {
         }
     }
 
-    fn end(&mut self, which: usize, outcome: Outcome, took_us: u64) {
-        let counts = &mut self.ended[which];
+    fn end(&mut self, op_kind: usize, outcome: Outcome, took_us: u64) {
+        let counts = &mut self.ended[op_kind];
         counts.pending -= 1;
         match outcome {
             Outcome::Written { .. } | Outcome::Answered => {
                 counts.ok += 1;
-                self.took[which].add(took_us, 1);
+                self.took[op_kind].add(took_us, 1);
             }
             Outcome::Refused | Outcome::PositionLost => counts.refused += 1,
             Outcome::Unknown => counts.unknown += 1,
@@ -207,8 +259,8 @@ impl CostMeter {
             counts.pending += other.pending;
         }
         for (took, other) in self.took.iter_mut().zip(other.took) {
-            for (us, times) in other.0 {
-                took.add(us, times);
+            for (us, count) in other.0 {
+                took.add(us, count);
             }
         }
         let nodes = self.by_node.len().max(other.by_node.len());
@@ -221,7 +273,8 @@ impl CostMeter {
     /// The price of all runs together, as if they were one run.
     pub fn price(&self, scenario: &Scenario) -> Price {
         let [writes, reads] = self.ended;
-        let [write_latency_us, read_latency_us] = [0, 1].map(|which| self.took[which].latency());
+        let [write_latency_us, read_latency_us] =
+            [0, 1].map(|op_kind| self.took[op_kind].latency());
         Price {
             write_latency_us,
             read_latency_us,
@@ -232,14 +285,14 @@ impl CostMeter {
     }
 
     fn busiest(&self, scenario: &Scenario) -> Option<Load> {
-        let of = self.by_node.iter().sum();
+        let total = self.by_node.iter().sum();
         // If several have the same number, the first one counts.
         let handled = self.by_node.iter().copied().max()?;
         let node = self.by_node.iter().position(|count| *count == handled)?;
-        (of > 0).then(|| Load {
+        (total > 0).then(|| Load {
             node: scenario.names.node(NodeId(node as u8)).to_owned(),
             handled,
-            of,
+            of: total,
         })
     }
 }

@@ -1,4 +1,4 @@
-//! The fixes that remove a cause of violations, whatever the promise is.
+//! Cures: the fixes that remove a cause of violations (such as a stalled follower or a wrong clock), whatever the promise is.
 
 use text::msg;
 
@@ -9,8 +9,13 @@ use crate::scenario::{Ack, Intervention, LeaderReads, Promotion, ReadPolicy, Sce
 
 /// The id of a fix, and why it should help.
 type Suggestion = (&'static str, &'static str);
-/// Whether a scenario has a cure.
-type IsIn = fn(&Scenario) -> bool;
+struct Cure {
+    /// The cause that it removes.
+    cause: Causes,
+    suggestion: Suggestion,
+    /// Whether a scenario already has it.
+    is_in: fn(&Scenario) -> bool,
+}
 
 const IN_SYNC: Suggestion = (
     "in_sync",
@@ -24,24 +29,26 @@ const RIGHT_CLOCKS: Suggestion = (
 );
 
 #[rustfmt::skip]
-const CURES: [(Causes, IsIn, Suggestion); 8] = [
-    (Causes::STALLED, |it| matches!(it.settings.reads, ReadPolicy::LagBudget { .. }),
-        ("lag_budget", msg!("Nobody reads from copies that say they are far behind. But the newest writes may still be missing."))),
-    (Causes::DISCONNECTED, |it| it.settings.options.refuses_stale_reads,
-        ("refuse_stale_reads", msg!("A follower that has lost its leader sends its readers away. But it needs some time to notice that."))),
-    (Causes::STALLED, |it| it.settings.options.followers_confirm && it.settings.leader_reads == LeaderReads::Confirmed,
-        ("followers_confirm", msg!("A follower answers only once it shows all that the leader has committed."))),
-    (Causes::UNCLEAN_ELECTION, |it| matches!(it.settings.ack, Ack::InSync { unclean: false, .. }),
-        ("clean_election", msg!("Only a replica that has every acknowledged write can lead. Until one is back, nobody leads."))),
-    (Causes::SHRUNKEN_SET, |it| matches!(it.settings.ack, Ack::InSync { min: 2.., .. }), IN_SYNC),
-    (Causes::LOG_FORMAT, |it| it.settings.stream == Stream::LogicalRows,
-        ("logical_rows", msg!("Each copy gets the finished rows from the leader, and calculates nothing itself."))),
-    (Causes::CLOCK, |it| wrong_clocks(it).next().is_none(), RIGHT_CLOCKS),
-    (Causes::TOMBSTONE, |it| it.settings.tombstone_expires_us.is_none(),
-        ("tombstones_stay", msg!("The replicas remember that a value was deleted. So an old copy of it can’t come back."))),
+const CURES: [Cure; 8] = [
+    Cure { cause: Causes::STALLED, is_in: |scenario| matches!(scenario.settings.reads, ReadPolicy::LagBudget { .. }),
+        suggestion: ("lag_budget", msg!("Nobody reads from copies that say they are far behind. But the newest writes may still be missing.")) },
+    Cure { cause: Causes::DISCONNECTED, is_in: |scenario| scenario.settings.options.refuses_stale_reads,
+        suggestion: ("refuse_stale_reads", msg!("A follower that has lost its leader sends its readers away. But it needs some time to notice that.")) },
+    Cure { cause: Causes::STALLED,
+        is_in: |scenario| scenario.settings.options.followers_confirm && scenario.settings.leader_reads == LeaderReads::Confirmed,
+        suggestion: ("followers_confirm", msg!("A follower answers only once it shows all that the leader has committed.")) },
+    Cure { cause: Causes::UNCLEAN_ELECTION, is_in: |scenario| matches!(scenario.settings.ack, Ack::InSync { unclean: false, .. }),
+        suggestion: ("clean_election", msg!("Only a replica that has every acknowledged write can lead. Until one is back, nobody leads.")) },
+    Cure { cause: Causes::SHRUNKEN_SET, is_in: |scenario| matches!(scenario.settings.ack, Ack::InSync { min: 2.., .. }),
+        suggestion: IN_SYNC },
+    Cure { cause: Causes::LOG_FORMAT, is_in: |scenario| scenario.settings.stream == Stream::LogicalRows,
+        suggestion: ("logical_rows", msg!("Each copy gets the finished rows from the leader, and calculates nothing itself.")) },
+    Cure { cause: Causes::CLOCK, is_in: |scenario| wrong_clocks(scenario).next().is_none(), suggestion: RIGHT_CLOCKS },
+    Cure { cause: Causes::TOMBSTONE, is_in: |scenario| scenario.settings.tombstone_expires_us.is_none(),
+        suggestion: ("tombstones_stay", msg!("The replicas remember that a value was deleted. So an old copy of it can’t come back.")) },
 ];
 
-/// These save a write in a failover, and so the reads that would miss it.
+/// Fixes that keep a failover from losing a write, and so also help the reads that would miss it.
 #[rustfmt::skip]
 const FOR_FAILOVERS: [Suggestion; 3] = [
     ("switchover", msg!("Writes pause until the next leader has them all. This works only for a planned change of leader.")),
@@ -64,10 +71,10 @@ const FOR_ANY_PROMISE: [Suggestion; 3] = [
     RIGHT_CLOCKS,
 ];
 
-/// The fixes to try against these causes, around the `usual` ones of a promise.
+/// The fixes to try, in order: the cures for these causes, the promise's `usual` fixes, and then the general ones.
 pub(super) fn suggestions(causes: Causes, usual: &[Suggestion]) -> Vec<Suggestion> {
-    let cures = CURES.iter().filter(|cure| causes.intersects(cure.0));
-    let mut all = Vec::from_iter(cures.map(|cure| cure.2));
+    let cures = CURES.iter().filter(|cure| causes.intersects(cure.cause));
+    let mut all = Vec::from_iter(cures.map(|cure| cure.suggestion));
     all.extend(usual);
     if causes.intersects(Causes::FAILOVER) {
         all.extend(FOR_FAILOVERS);
@@ -80,23 +87,23 @@ pub(super) fn suggestions(causes: Causes, usual: &[Suggestion]) -> Vec<Suggestio
 pub(super) fn removed(story: &Scenario, changed: &Scenario) -> Causes {
     let added = CURES
         .iter()
-        .filter(|(_, is_in, _)| is_in(changed) && !is_in(story));
-    added.fold(Causes::NONE, |all, cure| all.and(cure.0))
+        .filter(|cure| (cure.is_in)(changed) && !(cure.is_in)(story));
+    added.fold(Causes::NONE, |all, cure| all.and(cure.cause))
 }
 
 /// Whether `changed` would rather have no leader than one that lacks an acknowledged write, and `story` would not. It lets only
 /// an in-sync replica lead, or its voters overlap with each write's replicas, or it keeps an empty replica from voting.
 pub(super) fn guards_failover(story: &Scenario, changed: &Scenario) -> bool {
-    let overlaps = |it: &Scenario| {
+    let overlaps = |scenario: &Scenario| {
         // One replica of two is no majority, so that only turns failover off.
-        it.structure.promotion == Promotion::Majority
-            && it.structure.nodes > 2
-            && write_quorum(it) > it.structure.nodes / 2
+        scenario.structure.promotion == Promotion::Majority
+            && scenario.structure.nodes > 2
+            && write_quorum(scenario) > scenario.structure.nodes / 2
     };
-    let restarts = |it: &Scenario| {
-        let script = it.script.iter();
+    let restarts = |scenario: &Scenario| {
+        let script = scenario.script.iter();
         script
-            .filter(|it| matches!(it.does, Intervention::Restart(_)))
+            .filter(|entry| matches!(entry.does, Intervention::Restart(_)))
             .count()
     };
     removed(story, changed).intersects(Causes::UNCLEAN_ELECTION)

@@ -1,7 +1,8 @@
-//! The judge of changes to a story: is the harm gone, does the system still serve, and what does it cost?
+//! Judges changes to a scenario (the *story*): is the violation gone, does the system still serve, and what does it cost?
 //!
-//! A change may keep a promise in one run by luck. So it is first tried in the run that people look at, and then in all
-//! [`Trials`]. It holds if the incident stays away, something still tests the promise, and the system still works afterwards.
+//! A change may keep a promise in one run by luck. So it is first tried in the story's *own run* (the one with the
+//! chosen seed), and then in all [`Trials`]: other seeds and other timings. It holds if the incident stays away,
+//! something still tests the promise, and the system still works afterwards.
 //! The goal of an exercise asks for more than one incident, so there every violation counts.
 //!
 //! A change can make clients wait longer. If a run then ends before they have finished, the change gets more time, and its
@@ -17,7 +18,7 @@ use super::availability::{Availability, Faults, READS, WRITES};
 use super::compare::{self, FixEffect};
 use super::sample::{Harm, Sample};
 use super::schedule::{Budget, Trials};
-use super::systems::is_of_clients;
+use super::systems::affects_only_clients;
 use super::workload::has_faults;
 use super::{Price, TIME_LIMIT, Task, TaskResult, Timing, Trial, cures, differences};
 use crate::promise::{Causes, Promise};
@@ -39,14 +40,14 @@ pub enum Finding {
     /// The promise is not broken in this run or under any other seed. The incident also stays away if the clients go on, and
     /// with other timings. If another cause can still break the promise, [a remark](super::FixSearch::remark) says so.
     Holds,
-    /// It holds, but breaks another promise.
+    /// The change holds, but breaks another promise.
     HoldsBut,
-    /// It keeps the promise in this run, but too few other seeds were tried, or the real system can break it in a way that the
-    /// model leaves out.
+    /// The change keeps the promise in this run, but too few other seeds were tried, or the real system can break it in a way
+    /// that the model leaves out.
     Unproven,
-    /// It keeps the promise in this run, but breaks it under another seed or with another timing.
+    /// The change keeps the promise in this run, but breaks it under another seed or with another timing.
     Luck,
-    /// It does not keep the promise in this run.
+    /// The change does not keep the promise in this run.
     Broken,
     /// Nothing tests the promise in this run any more, and other runs don't show that it holds. Or the system stops working.
     Untested,
@@ -60,7 +61,7 @@ pub struct Seeds {
     /// How many of them count: those that test the promise without the change, or break it with the change.
     /// The other numbers are about these seeds only.
     pub counted: u32,
-    /// Under how many it is kept.
+    /// Under how many seeds the promise is kept.
     pub kept: u32,
     /// Under how many it is broken.
     pub broken: u32,
@@ -94,23 +95,25 @@ pub(super) struct FixJudge {
     pub budget: Budget,
     pub cases: Vec<Case>,
     /// The index of the case that the last task was for.
-    at: usize,
+    pending_case: usize,
 }
 
 /// The story, with or without a change.
 pub(super) struct Case {
-    /// As it was added.
+    /// The scenario as it was added.
     original: Arc<Scenario>,
-    /// With the time that its clients need.
+    /// The scenario with a time limit that lets its clients finish.
     pub scenario: Arc<Scenario>,
-    /// The run that people look at.
-    pub own: Option<Trial>,
+    /// The run with the judge's seed.
+    pub own_run: Option<Trial>,
     pub trials: Trials,
     /// The promises that its real system can break in a way that the model leaves out.
     pub unsure: Vec<Promise>,
     /// Whether a failover of its real system can lose an acknowledged write in such a way.
     pub can_lose_writes: bool,
-    removes: Causes,
+    /// The causes of violations for which the change adds a cure.
+    removed_causes: Causes,
+    /// See [`cures::guards_failover`].
     guards_failover: bool,
     changes_only_clients: bool,
 }
@@ -118,8 +121,8 @@ pub(super) struct Case {
 /// How far a case is to be tried.
 #[derive(Clone, Copy, PartialEq)]
 pub(super) enum Depth {
-    /// In the run that people look at.
-    Own,
+    /// Only in its own run.
+    OwnRun,
     /// Until its cost is roughly known.
     Cost,
     /// Under all seeds, also if it fails.
@@ -134,7 +137,7 @@ impl FixJudge {
             seed,
             budget,
             cases: Vec::new(),
-            at: STORY,
+            pending_case: STORY,
         };
         judge.add(Arc::clone(story));
         judge
@@ -144,26 +147,25 @@ impl FixJudge {
         &self.cases[STORY].scenario
     }
 
-    /// Returns the index of its case. An equal change that was added before keeps its results.
+    /// Adds a changed story, and returns the index of its case. An equal change that was added before keeps its results.
     pub fn add(&mut self, changed: Arc<Scenario>) -> usize {
-        if let Some(known) =
-            (1..self.cases.len()).find(|it| self.cases[*it].original.document == changed.document)
-        {
+        let is_same = |index: &usize| self.cases[*index].original.document == changed.document;
+        if let Some(known) = (1..self.cases.len()).find(is_same) {
             return known;
         }
-        let story = self.cases.first().map_or(&changed, |it| &it.scenario);
+        let story = self.cases.first().map_or(&changed, |case| &case.scenario);
         let pointers = differences(&story.document, &changed.document, "");
         let guards_failover = cures::guards_failover(story, &changed);
         self.cases.push(Case {
-            own: None,
+            own_run: None,
             trials: Trials::new(story, &changed, self.budget),
             unsure: beyond_the_model(&changed),
             can_lose_writes: false,
-            removes: cures::removed(story, &changed),
+            removed_causes: cures::removed(story, &changed),
             guards_failover,
             changes_only_clients: !guards_failover
                 && !pointers.is_empty()
-                && pointers.iter().all(|it| is_of_clients(it)),
+                && pointers.iter().all(|pointer| affects_only_clients(pointer)),
             scenario: Arc::clone(&changed),
             original: changed,
         });
@@ -172,12 +174,11 @@ impl FixJudge {
 
     /// What to run next for a case, or for the story that it is compared with; `None` at this depth's end.
     pub fn next_task(&mut self, case: usize, harm: Harm, depth: Depth) -> Option<Task> {
-        for at in [STORY, case] {
-            let of = &self.cases[at];
-            if of.own.is_none() {
-                self.at = at;
+        for index in [STORY, case] {
+            if self.cases[index].own_run.is_none() {
+                self.pending_case = index;
                 return Some(Task {
-                    scenario: Arc::clone(&of.scenario),
+                    scenario: Arc::clone(&self.cases[index].scenario),
                     seed: self.seed,
                     seeds: 0,
                 });
@@ -186,21 +187,21 @@ impl FixJudge {
         let has_failed = depth != Depth::Seeds && self.judgement(case, harm).has_failed();
         [STORY, case]
             .into_iter()
-            .filter(|at| depth != Depth::Own && (*at == STORY || !has_failed))
-            .find_map(|at| {
-                let (budget, count) = self.allowance(at, harm, depth);
-                self.at = at;
-                self.cases[at].trials.next_task(budget, count)
+            .filter(|index| depth != Depth::OwnRun && (*index == STORY || !has_failed))
+            .find_map(|index| {
+                let (budget, trial_count) = self.allowance(index, harm, depth);
+                self.pending_case = index;
+                self.cases[index].trials.next_task(budget, trial_count)
             })
     }
 
     /// The budget of a case, and how many of its trials it gets.
     fn allowance(&self, case: usize, harm: Harm, depth: Depth) -> (Budget, usize) {
-        let (mut budget, story) = (self.budget, self.cases[STORY].trials.seeds());
+        let (mut budget, story_runs) = (self.budget, self.cases[STORY].trials.plain_runs());
         // A change may cause more events, and is still tried under the same seeds as the story.
         budget.events *= 1 + u64::from(case != STORY);
         let judgement = self.judgement(case, harm);
-        let is_cut_down = budget.seeds_min > 0 && (story.len() as u64) < budget.story_seeds;
+        let is_cut_down = budget.seeds_min > 0 && (story_runs.len() as u64) < budget.story_seeds;
         budget.seeds = match case {
             _ if self.is_too_large() => FEW_SEEDS,
             STORY => budget.story_seeds,
@@ -211,37 +212,37 @@ impl FixJudge {
             {
                 budget.seeds_min
             }
-            _ if is_cut_down || depth == Depth::Cost => story.len() as u64,
+            _ if is_cut_down || depth == Depth::Cost => story_runs.len() as u64,
             _ => budget.seeds,
         };
-        let count = match depth {
+        let trial_count = match depth {
             _ if self.is_too_large() => 1,
             _ if case == STORY => 2,
             Depth::Verdict => usize::MAX,
             Depth::Cost if has_faults(self.story()) => 2,
             _ => 1,
         };
-        (budget, count)
+        (budget, trial_count)
     }
 
     /// Whether the budget allows too few seeds for any change to hold.
     fn is_too_large(&self) -> bool {
-        let story = self.cases[STORY].trials.seeds();
+        let story = self.cases[STORY].trials.plain_runs();
         story.events() * self.budget.seeds_min > self.budget.events * story.len() as u64
     }
 
-    /// Takes the result of the last task.
-    pub fn take(&mut self, result: TaskResult) {
-        let (story, case) = (Arc::clone(self.story()), &mut self.cases[self.at]);
+    /// Adds the result of the last task.
+    pub fn add_result(&mut self, result: TaskResult) {
+        let (story, case) = (Arc::clone(self.story()), &mut self.cases[self.pending_case]);
         match result {
-            TaskResult::Trial(own) => case.own = Some(own),
-            TaskResult::Sample(sample) => case.trials.take(sample),
+            TaskResult::Trial(own) => case.own_run = Some(own),
+            TaskResult::Sample(sample) => case.trials.add_result(sample),
         }
-        if self.at != STORY
-            && case.trials.seeds().is_cut_short
+        if self.pending_case != STORY
+            && case.trials.plain_runs().is_cut_short
             && let Some(longer) = lengthened(&story, &case.scenario)
         {
-            (case.own, case.trials, case.scenario) =
+            (case.own_run, case.trials, case.scenario) =
                 (None, Trials::new(&story, &longer, self.budget), longer);
         }
     }
@@ -258,7 +259,7 @@ impl FixJudge {
     }
 }
 
-/// `changed` with twice as much more time than the story. `None` if it has enough for each step to time out.
+/// `changed` with its extra time over the story doubled. `None` if it has enough for each step to time out.
 fn lengthened(story: &Scenario, changed: &Scenario) -> Option<Arc<Scenario>> {
     let timeout_us = changed.settings.client_timeout_us;
     let more_us = changed.limits.time.0.saturating_sub(story.limits.time.0);
@@ -281,11 +282,9 @@ pub(super) struct Judgement<'a> {
 
 impl<'a> Judgement<'a> {
     pub fn finding(self) -> Finding {
-        let (own, is_complete) = (
-            self.own_effect(),
-            self.is_settled() && self.continued().is_some() && !self.judge.is_too_large(),
-        );
-        match own {
+        let is_complete =
+            self.is_settled() && self.continued().is_some() && !self.judge.is_too_large();
+        match self.own_effect() {
             FixEffect::Broken => Finding::Broken,
             // A change may send this run's reads elsewhere. Then only the other runs can show anything.
             FixEffect::Untested if self.breaks_under_a_seed() => Finding::Untested,
@@ -302,7 +301,8 @@ impl<'a> Judgement<'a> {
     /// Whether the real system can do the harm in a way that the model leaves out.
     pub fn is_unsure(self) -> bool {
         let is_about_loss = self.harm == Some(Promise::NoAckedWriteLost) || self.saves_write();
-        self.harm.is_some_and(|it| self.case.unsure.contains(&it))
+        self.harm
+            .is_some_and(|harm| self.case.unsure.contains(&harm))
             || self.case.can_lose_writes && is_about_loss
     }
 
@@ -310,9 +310,10 @@ impl<'a> Judgement<'a> {
     pub fn is_settled(self) -> bool {
         let is_done = |case: usize| {
             let (budget, count) = self.judge.allowance(case, self.harm, Depth::Verdict);
-            self.judge.cases[case].trials.due(budget, count).is_none()
+            let trials = &self.judge.cases[case].trials;
+            trials.next_due(budget, count).is_none()
         };
-        self.case.own.is_some() && (self.has_failed() || is_done(self.index) && is_done(STORY))
+        self.case.own_run.is_some() && (self.has_failed() || is_done(self.index) && is_done(STORY))
     }
 
     /// Whether the harm has come back in any run.
@@ -323,12 +324,8 @@ impl<'a> Judgement<'a> {
     }
 
     pub fn breaks_under_a_seed(self) -> bool {
-        self.case
-            .trials
-            .seeds()
-            .violations(self.harm)
-            .next()
-            .is_some()
+        let plain_runs = self.case.trials.plain_runs();
+        plain_runs.violations(self.harm).next().is_some()
     }
 
     /// Another timing in which the harm comes back, its runs, and a seed that shows it.
@@ -337,21 +334,19 @@ impl<'a> Judgement<'a> {
         let is_goal = self
             .harm
             .is_none_or(|harm| goal.is_some_and(|goal| goal.keep.contains(&harm)));
-        let incident = (!is_goal).then(|| self.story.trials.seeds().causes(self.harm));
+        let incident = (!is_goal).then(|| self.story.trials.plain_runs().causes(self.harm));
         self.case.trials.recurrence(self.harm, incident)
     }
 
     /// The causes that still do the harm in any trial.
     pub fn remaining_causes(self) -> Causes {
-        self.case
-            .trials
-            .samples()
-            .fold(Causes::NONE, |all, it| all.and(it.causes(self.harm)))
+        let samples = self.case.trials.samples();
+        samples.fold(Causes::NONE, |all, runs| all.and(runs.causes(self.harm)))
     }
 
-    /// What the change does to the run that people look at. Stale reads are counted only under the other seeds.
+    /// What the change does to the story's own run. Stale reads are counted only under the other seeds.
     pub fn own_effect(self) -> FixEffect {
-        match (&self.story.own, &self.case.own, self.harm) {
+        match (&self.story.own_run, &self.case.own_run, self.harm) {
             (Some(before), Some(after), Some(promise)) => compare::effect(before, after, promise),
             _ => FixEffect::Untested,
         }
@@ -360,25 +355,22 @@ impl<'a> Judgement<'a> {
     /// How the change keeps a promise that nothing tests any more.
     pub fn untested_cure(self) -> Option<&'static str> {
         compare::untested_cure(
-            self.story.own.as_ref()?,
-            self.case.own.as_ref()?,
+            self.story.own_run.as_ref()?,
+            self.case.own_run.as_ref()?,
             self.harm?,
         )
     }
 
     pub fn seeds(self) -> Seeds {
-        let standings = |of: &'a Case| {
-            of.trials
-                .seeds()
-                .standings(self.harm.unwrap_or(Promise::Linearizable))
-        };
+        let promise = self.harm.unwrap_or(Promise::Linearizable);
+        let standings = |case: &'a Case| case.trials.plain_runs().standings(promise);
         let (mut seeds, needs_no_test) = (Seeds::default(), self.untested_cure().is_some());
-        for ((tested, was_broken), (is_tested, is_broken)) in
+        for ((was_tested, was_broken), (is_tested, is_broken)) in
             standings(self.story).zip(standings(self.case))
         {
             seeds.tried += 1;
-            seeds.counted += u32::from(tested || is_broken);
-            seeds.kept += u32::from(tested && (is_tested || needs_no_test) && !is_broken);
+            seeds.counted += u32::from(was_tested || is_broken);
+            seeds.kept += u32::from(was_tested && (is_tested || needs_no_test) && !is_broken);
             seeds.broken += u32::from(is_broken);
             seeds.broken_before += u32::from(was_broken);
         }
@@ -393,7 +385,7 @@ impl<'a> Judgement<'a> {
     /// Whether its runs show anything. If the story no longer tests the promise, the clients that go on have to.
     pub fn is_tested(self) -> bool {
         let Some(promise) = self.harm else {
-            let price = self.case.trials.seeds().price(&self.case.scenario);
+            let price = self.case.trials.plain_runs().price(&self.case.scenario);
             return price.reads.ok > 0 && price.writes.ok > 0;
         };
         let tests = |runs: &Sample| runs.standings(promise).any(|(is_tested, _)| is_tested);
@@ -401,15 +393,15 @@ impl<'a> Judgement<'a> {
             _ if self.is_mostly_tested() || self.removes_cause() => true,
             _ if self.root_causes().defeat_quorums() => false,
             // Only a conflict tests it, and writes without one are the cure.
-            Promise::NoSilentOverwrite => {
-                self.availability().is_some_and(|[_, it]| it.at_end[WRITES])
-            }
+            Promise::NoSilentOverwrite => self
+                .availability()
+                .is_some_and(|[_, after]| after.at_end[WRITES]),
             // Another route may only lead clients past the incident.
             _ if self.case.changes_only_clients => false,
             // Writes that wait for a replica can't test anything. That is no excuse if they also fail without a fault.
-            _ if let (Some(_), Some([_, after])) = (self.outage(), self.availability()) => {
-                after.outages(WRITES).all(|it| it != Faults::default())
-            }
+            _ if let (Some(_), Some([_, after])) = (self.outage(), self.availability()) => after
+                .outages(WRITES)
+                .all(|faults| faults != Faults::default()),
             _ => self.case.trials.samples().any(tests),
         }
     }
@@ -422,8 +414,8 @@ impl<'a> Judgement<'a> {
             return false;
         };
         // If the wrong read came from a lost write, saving that write is a cure that needs no read to show it.
-        let needs_reads =
-            self.story.trials.seeds().causes(self.harm).harm_reads() && !self.saves_write();
+        let causes = self.story.trials.plain_runs().causes(self.harm);
+        let needs_reads = causes.harm_reads() && !self.saves_write();
         let has_stopped = needs_reads && before.at_end[READS] && !after.at_end[READS]
             || before.has_leader && !after.has_leader
             || self.root_causes().defeat_quorums() && self.ends_writes();
@@ -435,21 +427,21 @@ impl<'a> Judgement<'a> {
     /// Whether the story loses an acknowledged write, and the change does not.
     fn saves_write(self) -> bool {
         let loses = |runs: &Sample| runs.broken(Promise::NoAckedWriteLost) > 0;
-        loses(self.story.trials.seeds()) && !self.case.trials.samples().take(2).any(loses)
+        loses(self.story.trials.plain_runs()) && !self.case.trials.samples().take(2).any(loses)
     }
 
     /// The faults under which the change stops all writes. They may stop the story's writes too. That still counts if waiting is
     /// how the change avoids the harm: it holds back the story's own writes, or its failover.
     pub fn outage(self) -> Option<Faults> {
         let [before, after] = self.availability()?;
-        let acknowledged = |of: &Case| of.own.as_ref().map(|it| it.price.writes.ok);
+        let acknowledged = |case: &Case| case.own_run.as_ref().map(|run| run.price.writes.ok);
         let waits = acknowledged(self.case) < acknowledged(self.story)
             || before.has_leader && !after.has_leader;
-        let shared = after.outages(WRITES).next_back().filter(|_| waits);
+        let shared = waits.then(|| after.outages(WRITES).next_back()).flatten();
         after.new_outage(before).or(shared)
     }
 
-    /// Whether that lasts to the end, although the change leaves the cause in place.
+    /// Whether writes stop until the end, although the change leaves the cause in place.
     pub fn ends_writes(self) -> bool {
         let ends =
             |[before, after]: [&Availability; 2]| before.at_end[WRITES] && !after.at_end[WRITES];
@@ -457,28 +449,25 @@ impl<'a> Judgement<'a> {
     }
 
     pub fn removes_cause(self) -> bool {
-        self.case.removes.intersects(self.root_causes())
+        self.case.removed_causes.intersects(self.root_causes())
     }
 
-    /// Whether that cause leaves wrong data on the replicas, which other changes can only hide.
+    /// Whether the change removes a cause that leaves wrong data on the replicas, which other changes can only hide.
     pub fn prevents_damage(self) -> bool {
-        [
-            Causes::LOG_FORMAT,
-            Causes::TOMBSTONE,
-            Causes::UNCLEAN_ELECTION,
-        ]
-        .into_iter()
-        .any(|it| self.case.removes.intersects(it) && self.root_causes().intersects(it))
+        let is_removed = |cause| {
+            self.case.removed_causes.intersects(cause) && self.root_causes().intersects(cause)
+        };
+        is_removed(Causes::LOG_FORMAT)
+            || is_removed(Causes::TOMBSTONE)
+            || is_removed(Causes::UNCLEAN_ELECTION)
     }
 
     /// The other promises that it breaks more than twice as often as the story does.
     pub fn breaks(self) -> Vec<Promise> {
-        let [before, after] = [self.story, self.case].map(|it| it.trials.seeds());
+        let [before, after] = [self.story, self.case].map(|case| case.trials.plain_runs());
         let count = |runs: &Sample, promise| {
-            runs.standings(promise)
-                .take(before.len())
-                .filter(|it| it.1)
-                .count()
+            let standings = runs.standings(promise).take(before.len());
+            standings.filter(|(_, is_broken)| *is_broken).count()
         };
         let others = Promise::STANDARD
             .into_iter()
@@ -492,25 +481,21 @@ impl<'a> Judgement<'a> {
 
     /// The cost without the change, and with it.
     pub fn prices(self) -> Option<[Price; 2]> {
-        let (both, seeds) = (
-            [self.story, self.case],
-            [self.story, self.case].map(|it| it.trials.seeds()),
-        );
-        let runs = match self.continued() {
-            Some(continued) if has_faults(&self.story.scenario) => continued,
-            _ if seeds[1].len() >= seeds[0].len().max(1) => seeds,
+        let (story, case) = (self.story, self.case);
+        let plain = [story.trials.plain_runs(), case.trials.plain_runs()];
+        let [before, after] = match (self.continued(), plain) {
+            (Some(continued), _) if has_faults(&story.scenario) => continued,
+            (_, [before, after]) if after.len() >= before.len().max(1) => plain,
             _ => {
-                return Some([
-                    self.story.own.as_ref()?.price.clone(),
-                    self.case.own.as_ref()?.price.clone(),
-                ]);
+                let (before, after) = (story.own_run.as_ref()?, case.own_run.as_ref()?);
+                return Some([before.price.clone(), after.price.clone()]);
             }
         };
-        Some([0, 1].map(|it| runs[it].price(&both[it].scenario)))
+        Some([before.price(&story.scenario), after.price(&case.scenario)])
     }
 
     fn root_causes(self) -> Causes {
-        self.story.trials.seeds().root_causes(self.harm)
+        self.story.trials.plain_runs().root_causes(self.harm)
     }
 
     /// The runs in which the clients go on, without the change and with it.
@@ -522,6 +507,6 @@ impl<'a> Judgement<'a> {
     }
 
     pub fn availability(self) -> Option<[&'a Availability; 2]> {
-        Some(self.continued()?.map(|it| &it.availability))
+        Some(self.continued()?.map(|runs| &runs.availability))
     }
 }

@@ -1,5 +1,5 @@
-//! What would fix it? For a broken promise, this module offers the changes that theory suggests. Each is
-//! tried on the same run, with the same seed and the same interventions.
+//! Suggests and tests fixes: the changes to a scenario that, in theory, keep a broken promise (a consistency guarantee).
+//! Each is tried on the same run, with the same seed and the same interventions.
 //!
 //! The changes are data, in `fixes.json`, and each promise declares which of them it suggests. They guarantee nothing:
 //! some do not help on some runs, and it is useful to see that. [`trial()`] runs a scenario to its end, and [`compare()`] says what a change did.
@@ -68,6 +68,7 @@ pub use attempt::{
     Attempt, AttemptOutcome, Locks, Refutation, Unsolved, differences, from_the_start, solve,
 };
 pub use compare::{Comparison, FixEffect, compare, price_changes};
+pub use cost::{Load, Price};
 pub use judge::{Finding, SEEDS, Seeds};
 pub use sample::{Sample, sample};
 pub use search::{FixSearch, Tried};
@@ -75,7 +76,7 @@ pub use siblings::SiblingPile;
 pub use systems::{InSystem, RealSystem, Support};
 pub use task::{Task, TaskResult};
 pub use timing::Timing;
-pub use trial::{Load, Price, Standing, Trial, Truth, trial};
+pub use trial::{Standing, Trial, Truth, trial};
 pub use variants::{Variants, variant_to, variants};
 #[doc(hidden)]
 pub use {advice::first_advice, attempt::solve_with_flaw, cost::ExtraCost};
@@ -83,9 +84,9 @@ pub use {advice::first_advice, attempt::solve_with_flaw, cost::ExtraCost};
 /// A change that may keep a promise.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct Fix {
-    /// Its name in files and links, such as `leader_reads`.
+    /// The name in files and links, such as `leader_reads`.
     pub id: String,
-    /// Its name on the screen: "Read from the leader".
+    /// The name on the screen: "Read from the leader".
     pub name: String,
     /// Why theory suggests it for this promise.
     pub why: String,
@@ -94,7 +95,7 @@ pub struct Fix {
 }
 
 impl Fix {
-    /// The same scenario with this change from the start on. If the script sets one of the changed places,
+    /// Returns the scenario with this change from the start on. If the script sets one of the changed fields,
     /// that entry is removed. Everything else in the script stays.
     ///
     /// # Errors
@@ -107,18 +108,16 @@ impl Fix {
     /// The fix with this id, if its changes are the same in every scenario.
     #[doc(hidden)]
     pub fn named(id: &str) -> Option<Fix> {
-        Fix::of_entry(&entry_of(id)?)
+        Fix::from_entry(&fix_entry(id)?)
     }
 
     /// All fixes that [`Fix::named`] knows.
     #[doc(hidden)]
     pub fn all_named() -> Vec<Fix> {
-        let data = data();
-        let entries = data["fixes"].as_array().into_iter().flatten();
-        entries.filter_map(Fix::of_entry).collect()
+        fix_entries().iter().filter_map(Fix::from_entry).collect()
     }
 
-    fn of_entry(entry: &Json) -> Option<Fix> {
+    fn from_entry(entry: &Json) -> Option<Fix> {
         Some(Fix {
             id: entry["id"].as_str()?.to_owned(),
             name: tr(entry["name"].as_str()?).to_owned(),
@@ -130,14 +129,14 @@ impl Fix {
     /// What it costs besides latency, failed requests and load, in a sentence. No run measures that.
     #[doc(hidden)]
     pub fn unmeasured_price(&self) -> Option<String> {
-        let price = |id| Some(tr(entry_of(id)?["price"].as_str()?).to_owned());
+        let price = |id| Some(tr(fix_entry(id)?["price"].as_str()?).to_owned());
         self.id.split('+').find_map(price)
     }
 
     /// The kinds of replication that it is for, as files name them.
     #[doc(hidden)]
     pub fn kinds(&self) -> Vec<Json> {
-        let entry = self.id.split('+').next().and_then(entry_of);
+        let entry = self.id.split('+').next().and_then(fix_entry);
         entry
             .and_then(|entry| entry["kinds"].as_array().cloned())
             .unwrap_or_default()
@@ -148,44 +147,29 @@ impl Fix {
 /// fits the script, and is not already in the scenario. Some change what can't change during a run: like all
 /// others, they apply from the start.
 pub fn candidates(scenario: &Scenario, promise: Promise) -> Vec<Fix> {
-    offered(scenario, promise, None)
+    find_candidates(scenario, promise, None)
 }
 
 /// As [`candidates`], and also the changes that depend on what broke the promise in this run. The cure of that cause comes first. The run must be
 /// known to its end.
 pub fn candidates_in(run: &dyn Run, promise: Promise) -> Vec<Fix> {
-    offered(run.scenario(), promise, Some(run))
+    find_candidates(run.scenario(), promise, Some(run))
 }
 
-/// As [`candidates_in`], for the run with this seed.
-fn candidates_under(scenario: &Arc<Scenario>, seed: u64, promise: Promise) -> Vec<Fix> {
-    let mut run = run::open(Arc::clone(scenario), seed);
-    run.seek(SimTime(u64::MAX));
-    candidates_in(run.as_ref(), promise)
-}
-
-fn offered(scenario: &Scenario, promise: Promise, run: Option<&dyn Run>) -> Vec<Fix> {
-    let data = data();
-    let kind = match scenario.structure.kind {
-        ProtocolKind::SingleLeader => "single_leader",
-        ProtocolKind::MultiLeader => "multi_leader",
-        ProtocolKind::Leaderless => "leaderless",
-    };
-    let known = data["fixes"].as_array().map(Vec::as_slice);
-    let known = known.unwrap_or_default();
+fn find_candidates(scenario: &Scenario, promise: Promise, run: Option<&dyn Run>) -> Vec<Fix> {
+    let (entries, kind) = (fix_entries(), kind_name(scenario));
     let mut results: Vec<Scenario> = Vec::new();
     let mut fixes = Vec::new();
     let causes = run.map_or(Causes::NONE, |run| {
         Sample::of_run(run).root_causes(Some(promise))
     });
     for (id, why) in cures::suggestions(causes, promise.fixes()) {
-        let entry = known.iter().find(|entry| entry["id"] == id);
+        let entry = entries.iter().find(|entry| entry["id"] == id);
         let Some(entry) = entry else { continue };
-        let kinds = entry["kinds"].as_array().into_iter().flatten();
-        if !kinds.into_iter().any(|other| other == kind) {
+        if !items(&entry["kinds"]).any(|other| other == kind) {
             continue;
         }
-        let Some(fix) = read(id, entry, why, scenario, run.zip(Some(promise))) else {
+        let Some(fix) = build_fix(id, entry, why, scenario, run.zip(Some(promise))) else {
             continue;
         };
         let Ok(result) = fix.applied_to(scenario) else {
@@ -202,22 +186,46 @@ fn offered(scenario: &Scenario, promise: Promise, run: Option<&dyn Run>) -> Vec<
 /// The pointer at which a [`FixSearch`] gives clients the time to finish. That is no part of the cure.
 const TIME_LIMIT: &str = "/limits/time_ms";
 
-/// The changes.
-fn data() -> Json {
-    serde_json::from_str(include_str!("../../fixes.json"))
-        .expect("the fixes are JSON: a test reads them")
+fn run_to_end(scenario: &Arc<Scenario>, seed: u64) -> Box<dyn Run> {
+    let mut run = run::open(Arc::clone(scenario), seed);
+    run.seek(SimTime(u64::MAX));
+    run
 }
 
-fn entry_of(id: &str) -> Option<Json> {
-    data()["fixes"]
-        .as_array()?
-        .iter()
-        .find(|entry| entry["id"] == id)
-        .cloned()
+/// The items of a JSON array. Any other value has none.
+fn items(list: &Json) -> impl Iterator<Item = &Json> + Clone {
+    list.as_array().into_iter().flatten()
 }
 
-/// The fix for this scenario; `None` if it makes no sense there.
-fn read(
+/// The entries of `fixes.json`.
+fn fix_entries() -> Vec<Json> {
+    let mut data: Json = serde_json::from_str(include_str!("../../fixes.json"))
+        .expect("the fixes are JSON: a test reads them");
+    let entries = data["fixes"].as_array_mut();
+    entries.map(std::mem::take).unwrap_or_default()
+}
+
+fn fix_entry(id: &str) -> Option<Json> {
+    fix_entries().into_iter().find(|entry| entry["id"] == id)
+}
+
+/// The scenario's kind of replication, as files name it.
+fn kind_name(scenario: &Scenario) -> &'static str {
+    match scenario.structure.kind {
+        ProtocolKind::SingleLeader => "single_leader",
+        ProtocolKind::MultiLeader => "multi_leader",
+        ProtocolKind::Leaderless => "leaderless",
+    }
+}
+
+/// Whether a JSON pointer is `parent`, or leads to a field inside it.
+fn is_inside(pointer: &str, parent: &str) -> bool {
+    let rest = pointer.strip_prefix(parent);
+    rest.is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
+}
+
+/// Builds a fix for this scenario from its entry in `fixes.json`; `None` if it makes no sense there.
+fn build_fix(
     id: &str,
     entry: &Json,
     why: &str,
@@ -225,14 +233,10 @@ fn read(
     broken: Option<(&dyn Run, Promise)>,
 ) -> Option<Fix> {
     let harmed = || broken.map_or_else(Vec::new, |(run, promise)| harmed_writes(run, promise));
-    let (words, changes) = match &entry["changes"] {
+    let (name_argument, changes) = match &entry["changes"] {
         Json::Object(changes) => {
-            let changes = changes.iter();
-            let changes = changes.map(|(pointer, value)| (pointer.clone(), value.clone()));
-            (
-                String::new(),
-                computed::fitted(id, changes.collect(), scenario)?,
-            )
+            let changes = computed::fitted(id, changes.clone().into_iter().collect(), scenario)?;
+            (String::new(), changes)
         }
         _ if let Some(changes) = applications::changes(id, scenario, &harmed()) => {
             (String::new(), changes)
@@ -244,7 +248,7 @@ fn read(
         _ => {
             let (number, mut changes) = computed::changes(id, scenario, &harmed())?;
             if let ("backlog_first", Some((run, _))) = (id, broken) {
-                changes.extend(backlog::held_reads(run));
+                changes.extend(backlog::reads_to_leader(run));
             }
             (number.to_string(), changes)
         }
@@ -253,7 +257,7 @@ fn read(
     let name = entry["name"].as_str()?;
     Some(Fix {
         id: id.to_owned(),
-        name: tr_with(name, &[("n", &words)]),
+        name: tr_with(name, &[("n", &name_argument)]),
         why: tr(why).to_owned(),
         changes,
     })
@@ -281,10 +285,10 @@ fn harmed_writes(run: &dyn Run, promise: Promise) -> Vec<OpId> {
 }
 
 /// Whether two scenarios run differently under the same seed.
-pub fn differs(one: &Scenario, other: &Scenario) -> bool {
-    one.structure != other.structure
-        || one.settings != other.settings
-        || one.clients != other.clients
-        || one.script != other.script
-        || applications::differ(one, other)
+pub fn differs(a: &Scenario, b: &Scenario) -> bool {
+    a.structure != b.structure
+        || a.settings != b.settings
+        || a.clients != b.clients
+        || a.script != b.script
+        || applications::differ(a, b)
 }

@@ -13,27 +13,23 @@ use crate::trace::Kind;
 /// How many reads the name of the fix lists.
 const NAMED_MAX: usize = 3;
 
-/// A read as it stands in a scenario.
+/// A read that a scenario lists.
 struct Read {
     op: OpId,
     keys: KeySet,
     /// The JSON pointer of its step, or of its entry in the script.
-    place: String,
+    pointer: String,
 }
 
 /// Whether the scenario has a read that could get a policy of its own, and that may go to a follower now.
 fn is_possible(scenario: &Scenario) -> bool {
-    let policy = |read: &Read| {
-        scenario
-            .own_read_policy(read.op)
-            .unwrap_or(scenario.settings.reads)
-    };
-    reads(scenario)
-        .iter()
-        .any(|read| policy(read) != ReadPolicy::Leader)
+    let usual = scenario.settings.reads;
+    let policy = |read: &Read| scenario.own_read_policy(read.op).unwrap_or(usual);
+    let reads = reads(scenario);
+    reads.iter().any(|read| policy(read) != ReadPolicy::Leader)
 }
 
-/// The words for these reads, and the changes. If a client reads the same keys several times, that counts as one read:
+/// Returns a text that names these reads, and the changes. If a client reads the same keys several times, that counts as one read:
 /// it is one place in an application. `None` if a random client broke the promise, since its reads have no policy of their own.
 pub(super) fn changes(run: &dyn Run, promise: Promise) -> Option<(String, Vec<(String, Json)>)> {
     let scenario = run.scenario();
@@ -42,7 +38,8 @@ pub(super) fn changes(run: &dyn Run, promise: Promise) -> Option<(String, Vec<(S
     }
     let reads = reads(scenario);
     let mut stale: Vec<(ClientId, KeySet)> = Vec::new();
-    for violation in run.violations().iter().filter(|of| of.promise == promise) {
+    let violations = run.violations().iter();
+    for violation in violations.filter(|violation| violation.promise == promise) {
         let mut evidence = violation.evidence.iter().rev();
         let op = evidence.find_map(|seq| match run.records().get(seq.index())?.kind {
             Kind::Saw { op, .. } => Some(op),
@@ -56,7 +53,7 @@ pub(super) fn changes(run: &dyn Run, promise: Promise) -> Option<(String, Vec<(S
     let mut changes = Vec::new();
     for read in reads {
         if stale.contains(&(read.op.client, read.keys)) {
-            changes.push((read.place + "/read_policy", json!("leader")));
+            changes.push((read.pointer + "/read_policy", json!("leader")));
         }
     }
     let names = &scenario.names;
@@ -66,13 +63,13 @@ pub(super) fn changes(run: &dyn Run, promise: Promise) -> Option<(String, Vec<(S
         tr!("{client} reads {keys}", client = names.client(*client))
     });
     let named = joined(&named.collect::<Vec<_>>(), &|a, b| tr!("{a}; {b}"));
-    let words = match stale.len() {
+    let name_text = match stale.len() {
         0 => return None,
         1 => tr!(context: "Send only …", "this read to the leader ({named})"),
         2..=NAMED_MAX => tr!(context: "Send only …", "these reads to the leader ({named})"),
         _ => tr!(context: "Send only …", "these reads to the leader ({named}; …)"),
     };
-    Some((words, changes))
+    Some((name_text, changes))
 }
 
 /// The reads in the clients' lists and in the script.
@@ -80,19 +77,16 @@ fn reads(scenario: &Scenario) -> Vec<Read> {
     let mut reads = Vec::new();
     for (index, plan) in scenario.clients.iter().enumerate() {
         let client = ClientId(index as u8);
-        let mut add = |number: u32, operation: ClientOperation, place: String| {
+        let mut add = |number: u32, operation: ClientOperation, pointer: String| {
             if let ClientOperation::Read(keys) = operation {
                 let op = OpId { client, number };
-                reads.push(Read { op, keys, place });
+                reads.push(Read { op, keys, pointer });
             }
         };
         if let Does::Steps(steps) = &plan.does {
             for (number, step) in (0..).zip(steps) {
-                add(
-                    number,
-                    step.act.deed,
-                    format!("/clients/{index}/does/{number}"),
-                );
+                let pointer = format!("/clients/{index}/does/{number}");
+                add(number, step.act.deed, pointer);
             }
         }
         let scripted = scenario.script.iter().filter_map(|entry| match entry.does {

@@ -1,11 +1,9 @@
 //! Combines two changes, for a promise that neither of them keeps alone.
 
-use serde_json::Value as Json;
 use text::language::uncapitalised;
 use text::tr;
 
-use super::Finding;
-use super::{Fix, data};
+use super::{Finding, Fix, fix_entries, is_inside};
 use crate::primitives::ordered::sort_by_key;
 
 /// How many pairs are offered for a promise.
@@ -13,17 +11,18 @@ pub(super) const PAIRS_OFFERED: usize = 2;
 /// How many pairs are tried. Most fail within a few runs.
 const PAIRS_TRIED: usize = 40;
 
-/// All pairs that fit together, the most likely last. `halves` are the single changes in the order of the
-/// data, each with what is known about it.
-pub(super) fn of(halves: &[(Finding, Fix)]) -> Vec<Fix> {
+/// All pairs that fit together, the most likely last. `halves` are the single changes in the order of
+/// `fixes.json`, each with what is known about it.
+pub(super) fn ranked(halves: &[(Finding, Fix)]) -> Vec<Fix> {
     let mut pairs = Vec::new();
-    for (later, (found, second)) in halves.iter().enumerate() {
-        for (earlier, (also_found, first)) in halves[..later].iter().enumerate() {
+    for (later, (second_finding, second)) in halves.iter().enumerate() {
+        for (earlier, (first_finding, first)) in halves[..later].iter().enumerate() {
             // A change that helps by luck is more likely to help in a pair than one that does not
             // help at all.
-            let hopeless = [found, also_found].map(|found| u64::from(*found != Finding::Luck));
-            let rank = (hopeless.iter().sum(), (earlier + later) as u64);
-            pairs.extend(both(first, second).map(|fix| (rank, fix)));
+            let penalty = |finding: &Finding| u64::from(*finding != Finding::Luck);
+            let penalties = penalty(first_finding) + penalty(second_finding);
+            let rank = (penalties, (earlier + later) as u64);
+            pairs.extend(combine(first, second).map(|fix| (rank, fix)));
         }
     }
     sort_by_key(&mut pairs, |(rank, _)| *rank);
@@ -31,58 +30,50 @@ pub(super) fn of(halves: &[(Finding, Fix)]) -> Vec<Fix> {
     pairs.into_iter().rev().map(|(_, fix)| fix).collect()
 }
 
-/// Both changes as one; `None` if they give one place two values.
-fn both(one: &Fix, other: &Fix) -> Option<Fix> {
-    // The name lists them in the order of the data: first where a write must be stored, then which replica
+/// Both changes as one; `None` if they give one field two values.
+fn combine(a: &Fix, b: &Fix) -> Option<Fix> {
+    // The name lists them in the order of `fixes.json`: first where a write must be stored, then which replica
     // leads next.
-    let (one, other) = if place(one) <= place(other) {
-        (one, other)
+    let (first, second) = if catalogue_index(a) <= catalogue_index(b) {
+        (a, b)
     } else {
-        (other, one)
+        (b, a)
     };
-    let mut added = other.changes.clone();
-    added.retain(|change| !one.changes.contains(change));
-    let is_taken = |pointer: &str| one.changes.iter().any(|it| overlap(&it.0, pointer));
-    if added.iter().any(|it| is_taken(&it.0)) {
+    let mut added = second.changes.clone();
+    added.retain(|change| !first.changes.contains(change));
+    let is_taken = |pointer| first.changes.iter().any(|(set, _)| overlap(set, pointer));
+    if added.iter().any(|(pointer, _)| is_taken(pointer)) {
         return None;
     }
 
     Some(Fix {
-        id: format!("{}+{}", one.id, other.id),
+        id: format!("{}+{}", first.id, second.id),
         name: tr!(
             "{one}, and {other}",
-            one = one.name,
-            other = uncapitalised(&other.name)
+            one = first.name,
+            other = uncapitalised(&second.name)
         ),
         why: tr!(
             "Neither is enough alone. {one} {other}",
-            one = one.why,
-            other = other.why
+            one = first.why,
+            other = second.why
         ),
-        changes: [one.changes.clone(), added].concat(),
+        changes: [first.changes.clone(), added].concat(),
     })
 }
 
 /// Whether one of two JSON pointers leads to the other, or into it.
-fn overlap(one: &str, other: &str) -> bool {
-    let leads_into = |from: &str, to: &str| {
-        let rest = to.strip_prefix(from);
-        rest.is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
-    };
-    leads_into(one, other) || leads_into(other, one)
+fn overlap(a: &str, b: &str) -> bool {
+    is_inside(a, b) || is_inside(b, a)
 }
 
-fn place(fix: &Fix) -> Option<usize> {
-    let data = data();
-    let known = data["fixes"].as_array().map(Vec::as_slice)?;
-    known
-        .iter()
-        .position(|entry: &Json| entry["id"] == fix.id.as_str())
+fn catalogue_index(fix: &Fix) -> Option<usize> {
+    fix_entries().iter().position(|entry| entry["id"] == fix.id)
 }
 
 #[cfg(test)]
 mod tests {
-    use serde_json::json;
+    use serde_json::{Value as Json, json};
 
     use super::*;
 
@@ -93,7 +84,7 @@ mod tests {
             name: name.to_owned(),
             why: format!("{id} helps."),
             changes: changes
-                .map(|(place, value)| (place.to_owned(), value))
+                .map(|(pointer, value)| (pointer.to_owned(), value))
                 .collect(),
         }
     }
@@ -105,13 +96,13 @@ mod tests {
         let quorum = fix("quorum", "Wait for a majority", std::slice::from_ref(&ack));
         let name = "Let a majority choose the next leader";
         let elect = fix("majority_promotion", name, std::slice::from_ref(&promotion));
-        let pair = both(&elect, &quorum).unwrap();
+        let pair = combine(&elect, &quorum).unwrap();
         assert_eq!(pair.id, "quorum+majority_promotion");
         let name = "Wait for a majority, and let a majority choose the next leader";
         assert_eq!(pair.name, name);
         let why = "Neither is enough alone. quorum helps. majority_promotion helps.";
         assert_eq!(pair.why, why);
-        let changes = [ack, promotion].map(|(place, value)| (place.to_owned(), value));
+        let changes = [ack, promotion].map(|(pointer, value)| (pointer.to_owned(), value));
         assert_eq!(pair.changes, changes);
     }
 
@@ -123,20 +114,20 @@ mod tests {
             "",
             &[("/protocol/ack/when", json!("applied"))],
         );
-        assert_eq!(both(&ack, &inside), None);
-        assert_eq!(both(&inside, &ack), None);
+        assert_eq!(combine(&ack, &inside), None);
+        assert_eq!(combine(&inside, &ack), None);
         let policy = |policy: &str| fix(policy, "x", &[("/reads/policy", json!(policy))]);
-        assert_eq!(both(&policy("any"), &policy("leader")), None);
+        assert_eq!(combine(&policy("any"), &policy("leader")), None);
         let path = fix("path", "x", &[("/reads/path", json!(1))]);
-        assert!(both(&policy("any"), &path).is_some());
+        assert!(combine(&policy("any"), &path).is_some());
     }
 
     #[test]
     fn those_that_help_by_luck_are_tried_first() {
-        let one = |place: &str| fix(place, place, &[(place, json!(1))]);
+        let one = |pointer: &str| fix(pointer, pointer, &[(pointer, json!(1))]);
         let (a, b, c) = (one("/a"), one("/b"), one("/c"));
         let halves = [(Finding::Broken, a), (Finding::Luck, b), (Finding::Luck, c)];
-        let mut ids: Vec<String> = of(&halves).into_iter().map(|fix| fix.id).collect();
+        let mut ids: Vec<String> = ranked(&halves).into_iter().map(|fix| fix.id).collect();
         ids.reverse();
         assert_eq!(ids, ["/b+/c", "/a+/b", "/a+/c"]);
     }

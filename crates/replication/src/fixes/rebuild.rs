@@ -1,5 +1,5 @@
-//! Keeps a replica that has lost its disk out until it is rebuilt. Otherwise it votes and answers as if it had never
-//! acknowledged a write.
+//! The fix `rebuild_first`: keeps a replica that has lost its disk out until it is rebuilt. Otherwise it votes and answers as if
+//! it had never acknowledged a write.
 //!
 //! The model has no change of membership, so such a replica stays down.
 
@@ -13,7 +13,7 @@ use crate::scenario::read::applications::pointer_of;
 use crate::scenario::{Intervention, ProtocolKind, Target};
 use crate::trace::Kind;
 
-/// The script without the restarts of these replicas, and each read that names one of them without that choice. `None` if there is
+/// The changes that remove the restarts of such replicas from the script, and unpin the reads that name one. `None` if there is
 /// no such restart.
 pub(super) fn changes(run: &dyn Run) -> Option<Vec<(String, Json)>> {
     let (scenario, wiped) = (run.scenario(), used_while_empty(run));
@@ -24,16 +24,19 @@ pub(super) fn changes(run: &dyn Run) -> Option<Vec<(String, Json)>> {
         })
     });
     let restarts = Vec::from_iter(restarts.map(|entry| entry.entry as usize));
-    restarts.first()?;
+    if restarts.is_empty() {
+        return None;
+    }
     let entries = scenario.document["script"].as_array()?.iter().enumerate();
     let kept = entries.filter(|(index, _)| !restarts.contains(index));
     let script = kept.map(|(_, entry)| entry.clone()).collect();
     let mut changes = vec![("/script".to_owned(), script)];
-    let is_out = |name: &Json| wiped.iter().any(|it| name == scenario.names.node(it.0));
+    let names = &scenario.names;
+    let is_wiped = |name: &Json| wiped.iter().any(|(node, _)| name == names.node(*node));
     for pointer in scenario.step_ops().map(pointer_of) {
         let mut step = scenario.document.pointer(&pointer)?.clone();
         let mut asked = step["ask"].as_array().into_iter().flatten();
-        if !step["read"].is_null() && (asked.any(is_out) || is_out(&step["via"])) {
+        if !step["read"].is_null() && (asked.any(is_wiped) || is_wiped(&step["via"])) {
             step.as_object_mut()?
                 .retain(|field, _| field != "ask" && field != "via");
             changes.push((pointer, step));
@@ -49,7 +52,7 @@ fn used_while_empty(run: &dyn Run) -> Vec<(NodeId, SimTime)> {
     for record in run.records() {
         match record.kind {
             _ if let Some(node) = wiped(&record.kind) => empty.push((node, record.at)),
-            Kind::Persisted { node, .. } => empty.retain(|it| it.0 != node),
+            Kind::Persisted { node, .. } => empty.retain(|(other, _)| *other != node),
             Kind::Promoted { .. } => used.append(&mut empty),
             _ => {}
         }

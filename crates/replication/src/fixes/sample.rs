@@ -1,4 +1,4 @@
-//! The results of a scenario under many seeds: how each promise stands under each seed, and what all runs
+//! The results of a scenario under many seeds: which promises each seed tests and breaks, and what all runs
 //! cost together.
 
 use std::ops::Range;
@@ -7,12 +7,12 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 
 use super::availability::Availability;
-use super::cost::CostMeter;
-use super::trial::Price;
+use super::cost::{CostMeter, Price};
+use super::run_to_end;
 use crate::measure::{Meter, Metered};
-use crate::primitives::time::SimTime;
+use crate::primitives::ids::ClientId;
 use crate::promise::{Causes, Promise, State};
-use crate::run::{self, End, Run};
+use crate::run::{End, Run};
 use crate::scenario::{Does, Scenario};
 
 /// The size of a task, in events, roughly. A search can stop between two tasks.
@@ -46,9 +46,7 @@ pub struct Sample {
 pub fn sample(scenario: &Arc<Scenario>, seeds: Range<u64>) -> Sample {
     let mut sample = Sample::default();
     for seed in seeds {
-        let mut run = run::open(Arc::clone(scenario), seed);
-        run.seek(SimTime(u64::MAX));
-        sample.add(run.as_ref());
+        sample.add(run_to_end(scenario, seed).as_ref());
     }
     sample
 }
@@ -62,7 +60,7 @@ impl Sample {
 
     /// Adds the run of the next seed. It must have been run to its end.
     pub fn add(&mut self, run: &dyn Run) {
-        let (mut tested, mut broken) = (0, 0);
+        let (seed, mut tested, mut broken) = (self.seeds.len() as u32, 0, 0);
         for promise in Promise::all() {
             let verdict = run.verdict(promise);
             let is_broken = verdict.state == State::Broken;
@@ -70,12 +68,11 @@ impl Sample {
             tested |= u32::from(is_broken || is_tested) << promise.number();
             broken |= u32::from(is_broken) << promise.number();
             if is_broken {
-                let violations = run.violations().iter().filter(|it| it.promise == promise);
-                self.causes.push((
-                    self.seeds.len() as u32,
-                    promise.number() as u8,
-                    violations.fold(Causes::NONE, |all, it| all.and(it.causes)),
-                ));
+                let violations = run.violations().iter();
+                let violations = violations.filter(|violation| violation.promise == promise);
+                let causes =
+                    violations.fold(Causes::NONE, |all, violation| all.and(violation.causes));
+                self.causes.push((seed, promise.number() as u8, causes));
             }
         }
         let goal = run.scenario().goal.as_ref();
@@ -85,18 +82,14 @@ impl Sample {
                 stale += u32::from(metered == Metered::Saw { stale: true });
             });
             if stale > 0 {
-                self.stale.push((self.seeds.len() as u32, stale));
+                self.stale.push((seed, stale));
             }
         }
         self.seeds.push((tested, broken));
-        let has_steps = |client: u8| {
-            matches!(
-                run.scenario().clients[usize::from(client)].does,
-                Does::Steps(_)
-            )
-        };
+        let clients = &run.scenario().clients;
+        let has_steps = |id: &ClientId| matches!(clients[usize::from(id.0)].does, Does::Steps(_));
         self.is_cut_short |= matches!(run.ended(), Some((End::Time, _)))
-            && run.unfinished_clients().iter().any(|it| has_steps(it.0));
+            && run.unfinished_clients().iter().any(has_steps);
         self.events += run.records().len() as u64;
 
         self.cost.add(run.records(), run.scenario());
@@ -159,14 +152,12 @@ impl Sample {
 
     /// The seeds with a harm, each with the causes.
     pub(super) fn violations(&self, harm: Harm) -> impl Iterator<Item = (u64, Causes)> {
-        let broken = self
-            .causes
-            .iter()
-            .filter(move |it| Some(it.1.into()) == harm.map(Promise::number));
-        let stale = self.stale.iter().filter(move |_| harm.is_none());
-        broken
-            .map(|it| (it.0.into(), it.2))
-            .chain(stale.map(|it| (it.0.into(), Causes::LAG)))
+        let broken = self.causes.iter();
+        let broken = broken.filter_map(move |&(seed, number, causes)| {
+            (harm?.number() == usize::from(number)).then_some((seed.into(), causes))
+        });
+        let stale = if harm.is_none() { &self.stale[..] } else { &[] };
+        broken.chain(stale.iter().map(|&(seed, _)| (seed.into(), Causes::LAG)))
     }
 
     /// The causes of a harm under any seed.
@@ -175,25 +166,24 @@ impl Sample {
             .fold(Causes::NONE, |all, (_, causes)| all.and(causes))
     }
 
-    /// The same, and also why the write was lost, if a read misses it after a failover.
+    /// As [`Sample::causes`], and also why the write was lost, if a read misses it after a failover.
     pub(super) fn root_causes(&self, harm: Harm) -> Causes {
         match self.causes(harm) {
-            own if own.intersects(Causes::FAILOVER) => {
-                own.and(self.causes(Some(Promise::NoAckedWriteLost)))
+            direct if direct.intersects(Causes::FAILOVER) => {
+                direct.and(self.causes(Some(Promise::NoAckedWriteLost)))
             }
-            own => own,
+            direct => direct,
         }
     }
 
     /// How many seeds the next task should have, if there may be this many seeds and events in all. The first tasks are small,
     /// so that a change that soon fails costs little.
-    pub(super) fn next_seeds(&self, seeds: u64, events: u64) -> u64 {
-        let (tried, left) = (
-            self.len() as u64,
-            events.saturating_sub(self.events).min(TASK_EVENTS),
-        );
-        let at_once = (left * tried / self.events.max(1)).clamp(1, (3 * tried).max(1));
-        at_once.min(seeds.saturating_sub(tried)).min(left)
+    pub(super) fn next_seeds(&self, seeds_max: u64, events_max: u64) -> u64 {
+        let tried = self.len() as u64;
+        let events_left = events_max.saturating_sub(self.events).min(TASK_EVENTS);
+        let at_once = (events_left * tried / self.events.max(1)).clamp(1, (3 * tried).max(1));
+        let seeds_left = seeds_max.saturating_sub(tried);
+        at_once.min(seeds_left).min(events_left)
     }
 
     /// What all runs cost together.

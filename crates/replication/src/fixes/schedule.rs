@@ -1,4 +1,7 @@
-//! The list of trials of one changed story, and their results so far. A trial is a [`Timing`] under many seeds.
+//! Schedules the trials that test a fix, within a [`Budget`] of simulated events, and keeps their results.
+//!
+//! The *story* is the scenario to be fixed, and the *incident* is its violation. A *trial* runs the changed story with one
+//! [`Timing`] under many seeds. The *plain* trial has the story's own timing.
 //!
 //! All trials get a few seeds before any gets more, because a change that cures nothing usually fails at once.
 
@@ -15,16 +18,16 @@ use crate::scenario::{Does, Scenario};
 #[derive(Clone, Copy, PartialEq)]
 enum Kind {
     /// The story with its own times.
-    Own,
+    Plain,
     /// The clients go on after the story. Its first runs show what a fix costs.
     Continued,
     /// The story with other times.
-    Retold,
-    /// A retold story whose clients wait longer for their answers.
+    Retimed,
+    /// A retimed trial whose clients wait longer for their answers.
     Patient,
     /// Conditions that can bring the incident's cause back.
     Incident,
-    /// Conditions that are harder than the incident. They can only lead to a remark.
+    /// Conditions that are harder than the incident. A violation only adds a caveat to the fix.
     Beyond,
     /// More jitter, if the budget has no other timings.
     Jitter,
@@ -33,24 +36,24 @@ enum Kind {
 /// A number of events, as a fraction of a larger one: `Budget(4)` is a quarter of the budget.
 #[derive(Clone, Copy)]
 enum Share {
-    /// Of [`Budget::events`].
+    /// A fraction of [`Budget::events`].
     Budget(u64),
-    /// Of the events of the story's own trial. So a small story is judged quickly.
-    Own(u64),
-    /// Of the events that each retold story has: see [`Trials::retold_percent`].
-    Retold(u64),
+    /// A fraction of the events of the plain trial. So a small story is judged quickly.
+    Plain(u64),
+    /// A fraction of the events that each retimed trial has: see [`Trials::retimed_percent`].
+    Retimed(u64),
 }
 
 impl Kind {
-    /// Its share for its first [`FIRST_SEEDS`] seeds, and its share in all.
+    /// The share for a trial's first [`FIRST_SEEDS`] seeds, and its share in total.
     #[rustfmt::skip]
     fn share(self) -> [Share; 2] {
         match self {
-            Kind::Own       => [Share::Budget(4),   Share::Budget(1)],
-            Kind::Continued => [Share::Budget(2),   Share::Own(32)],
-            Kind::Retold    => [Share::Budget(16),  Share::Retold(1)],
-            Kind::Patient   => [Share::Budget(16),  Share::Retold(4)],
-            Kind::Incident  => [Share::Budget(160), Share::Own(32)],
+            Kind::Plain     => [Share::Budget(4),   Share::Budget(1)],
+            Kind::Continued => [Share::Budget(2),   Share::Plain(32)],
+            Kind::Retimed   => [Share::Budget(16),  Share::Retimed(1)],
+            Kind::Patient   => [Share::Budget(16),  Share::Retimed(4)],
+            Kind::Incident  => [Share::Budget(160), Share::Plain(32)],
             Kind::Beyond    => [Share::Budget(160), Share::Budget(160)],
             Kind::Jitter    => [Share::Budget(2),   Share::Budget(160)],
         }
@@ -59,7 +62,7 @@ impl Kind {
     /// The kind of a trial, unless [`Trials`] gives it a special one.
     fn of(timing: Timing, scope: Scope) -> Self {
         match scope {
-            Scope::Story if timing.may_need_patience() => Kind::Retold,
+            Scope::Story if timing.may_need_patience() => Kind::Retimed,
             Scope::Story => Kind::Patient,
             Scope::Incident => Kind::Incident,
             Scope::Beyond => Kind::Beyond,
@@ -68,32 +71,32 @@ impl Kind {
 }
 
 /// If clients go on writing after each fault, their writes race with the faults. That trial gets at least so many seeds.
-const RACES: usize = 24;
+const RACE_SEEDS_MIN: usize = 24;
 
-/// The events of all retold stories together, in percent of those of the story's own trial.
-const RETOLD_PERCENT: u64 = 50;
-/// The same for a story with faults, which has many other trials.
-const RETOLD_PERCENT_WITH_FAULTS: u64 = 25;
-/// The same for a fix that [sets a timer](sets_a_timer).
-const RETOLD_PERCENT_WITH_TIMER: u64 = 1000;
+/// The events of all retimed trials together, in percent of those of the plain trial.
+const RETIMED_PERCENT: u64 = 50;
+/// [`RETIMED_PERCENT`] for a story with faults, which has many other trials.
+const RETIMED_PERCENT_WITH_FAULTS: u64 = 25;
+/// [`RETIMED_PERCENT`] for a fix that [sets a timer](sets_a_timer).
+const RETIMED_PERCENT_WITH_TIMER: u64 = 1000;
 
 /// How much work the trials of one change may take.
 #[derive(Clone, Copy)]
 pub(crate) struct Budget {
-    /// The most seeds with the story's own times. The other trials together get about half as much work.
+    /// The most seeds for the plain trial. The other trials together get about half as much work.
     pub seeds: u64,
-    /// The same for the story without a change.
+    /// The most seeds for the plain trial of the story without a change.
     pub(super) story_seeds: u64,
-    /// The most events of those runs.
+    /// The most events for the plain trial.
     pub(super) events: u64,
     /// With fewer seeds than this, no change holds.
     pub(super) seeds_min: u64,
-    /// Whether it has all trials. Otherwise only the delays of messages vary.
+    /// Whether all timings are tried. Otherwise only the delays of messages vary.
     pub(super) retimes: bool,
 }
 
 impl Budget {
-    /// A second or two for each change. If it fails in one run of a hundred, 300 seeds show that 95 times in 100.
+    /// For a full search: a second or two for each change. If it fails in one run of a hundred, 300 seeds show that 95 times in 100.
     pub const SEARCH: Budget = Budget {
         seeds: SEEDS as u64,
         story_seeds: SEEDS as u64,
@@ -109,7 +112,7 @@ impl Budget {
         seeds_min: 0,
         retimes: true,
     };
-    /// The page stands still meanwhile.
+    /// For the fix that the page offers. The page is blocked meanwhile, so this is small.
     pub(super) const OFFER: Budget = Budget {
         seeds: 200,
         story_seeds: FIRST_SEEDS,
@@ -121,17 +124,17 @@ impl Budget {
 
 /// The trials of one scenario. The first is the scenario as it is.
 pub(crate) struct Trials {
-    all: Vec<Series>,
+    all: Vec<TrialRuns>,
     /// The first runs in which the clients go on.
     pub(super) continued: Option<Sample>,
-    /// The events of all retold stories together, in percent of those of the story's own trial. They get equal parts.
-    retold_percent: u64,
+    /// The events of all retimed trials together, in percent of those of the plain trial. They get equal parts.
+    retimed_percent: u64,
     /// The index of the trial that the last task was for.
-    at: usize,
+    pending: usize,
 }
 
 /// The runs of one trial.
-struct Series {
+struct TrialRuns {
     timing: Timing,
     scope: Scope,
     kind: Kind,
@@ -141,9 +144,9 @@ struct Series {
     may_need_patience: bool,
 }
 
-impl Series {
+impl TrialRuns {
     fn new((timing, scope): (Timing, Scope)) -> Self {
-        Series {
+        TrialRuns {
             timing,
             scope,
             kind: Kind::of(timing, scope),
@@ -157,26 +160,29 @@ impl Series {
 impl Trials {
     /// `changed` is `story` with a fix.
     pub fn new(story: &Scenario, changed: &Arc<Scenario>, budget: Budget) -> Self {
-        let mut all = Vec::from_iter(Timing::trials(story, changed).into_iter().map(Series::new));
+        let timings = Timing::trials(story, changed);
+        let mut all = Vec::from_iter(timings.into_iter().map(TrialRuns::new));
         let plain = all[0].timing;
-        all.retain(|it| {
-            budget.retimes || it.timing == plain || it.timing.more_jitter(changed).is_some()
+        all.retain(|trial| {
+            budget.retimes || trial.timing == plain || trial.timing.more_jitter(changed).is_some()
         });
         if !budget.retimes {
-            all.iter_mut().for_each(|it| it.kind = Kind::Jitter);
+            all.iter_mut().for_each(|trial| trial.kind = Kind::Jitter);
         }
-        (all[0].kind, all[0].scenario) = (Kind::Own, Some(Arc::clone(changed)));
-        let retold_percent = match has_faults(story) {
-            // A student waits for the grade of an exercise.
-            _ if story.goal.is_none() && sets_a_timer(story, changed) => RETOLD_PERCENT_WITH_TIMER,
-            true => RETOLD_PERCENT_WITH_FAULTS,
-            false => RETOLD_PERCENT,
+        (all[0].kind, all[0].scenario) = (Kind::Plain, Some(Arc::clone(changed)));
+        // An exercise gets no extra work for timers, because a student waits for its grade.
+        let retimed_percent = if story.goal.is_none() && sets_a_timer(story, changed) {
+            RETIMED_PERCENT_WITH_TIMER
+        } else if has_faults(story) {
+            RETIMED_PERCENT_WITH_FAULTS
+        } else {
+            RETIMED_PERCENT
         };
         let mut trials = Trials {
             all,
             continued: None,
-            retold_percent,
-            at: 0,
+            retimed_percent,
+            pending: 0,
         };
         trials.choose_continued();
         trials
@@ -184,32 +190,27 @@ impl Trials {
 
     /// The trial after the story's own is the one in which the clients go on, if the scenario allows any such trial.
     fn choose_continued(&mut self) {
-        if let Some(next) = self
-            .all
-            .get_mut(1)
-            .filter(|it| it.timing.workload.is_some())
+        if let Some(next) = self.all.get_mut(1)
+            && next.timing.workload.is_some()
         {
             next.kind = Kind::Continued;
         }
     }
 
     /// The runs with the story's own times.
-    pub(super) fn seeds(&self) -> &Sample {
+    pub(super) fn plain_runs(&self) -> &Sample {
         &self.all[0].sample
     }
 
     /// The next runs of the first `count` trials; `None` once they have used up the budget.
     pub fn next_task(&mut self, budget: Budget, count: usize) -> Option<Task> {
         loop {
-            let (at, seeds) = self.due(budget, count)?;
+            let (index, seeds) = self.next_due(budget, count)?;
             let plain = self.all[0].scenario.clone()?;
-            let trial = &mut self.all[at];
-            if let Some(scenario) = trial
-                .scenario
-                .clone()
-                .or_else(|| trial.timing.applied_to(&plain).map(Arc::new))
-            {
-                (self.at, trial.scenario) = (at, Some(Arc::clone(&scenario)));
+            let trial = &mut self.all[index];
+            let retime = || trial.timing.applied_to(&plain).map(Arc::new);
+            if let Some(scenario) = trial.scenario.clone().or_else(retime) {
+                (self.pending, trial.scenario) = (index, Some(Arc::clone(&scenario)));
                 return Some(Task {
                     scenario,
                     seed: trial.sample.len() as u64,
@@ -217,65 +218,69 @@ impl Trials {
                 });
             }
             // The timing changes nothing, or the scenario does not allow it.
-            self.all.remove(at);
+            self.all.remove(index);
             self.choose_continued();
         }
     }
 
     /// The index of the next trial, and the number of its next seeds.
-    pub(super) fn due(&self, budget: Budget, count: usize) -> Option<(usize, u64)> {
-        let own = self.seeds().events() * SEEDS as u64 / self.seeds().len().max(SEEDS) as u64;
-        // The story's own trial counts as one of them.
-        let retold = 1 + self.all.iter().filter(|it| it.kind == Kind::Retold).count() as u64;
+    pub(super) fn next_due(&self, budget: Budget, count: usize) -> Option<(usize, u64)> {
+        let plain = self.plain_runs();
+        let plain_events = plain.events() * SEEDS as u64 / plain.len().max(SEEDS) as u64;
+        // The plain trial counts as one of them.
+        let is_retimed = |trial: &&TrialRuns| trial.kind == Kind::Retimed;
+        let retimed = 1 + self.all.iter().filter(is_retimed).count() as u64;
         let events = |share| match share {
             Share::Budget(parts) => budget.events / parts,
-            Share::Own(parts) => own / parts,
-            Share::Retold(parts) => own * self.retold_percent / 100 / parts / retold,
+            Share::Plain(parts) => plain_events / parts,
+            Share::Retimed(parts) => plain_events * self.retimed_percent / 100 / parts / retimed,
         };
-        let first = |trial: &Series| {
+        // Each of these two gives the most seeds and the most events of a trial.
+        let first_limits = |trial: &TrialRuns| {
+            let [share, _] = trial.kind.share();
             let seeds = match trial.kind {
-                Kind::Own => budget.seeds.min(FIRST_SEEDS),
+                Kind::Plain => budget.seeds.min(FIRST_SEEDS),
                 _ => FIRST_SEEDS,
             };
-            (seeds, events(trial.kind.share()[0]))
+            (seeds, events(share))
         };
-        let in_all = |trial: &Series| {
-            let races =
-                trial.timing.workload == Some(Workload::Writes) && trial.sample.len() < RACES;
+        let total_limits = |trial: &TrialRuns| {
+            let [_, share] = trial.kind.share();
+            let races = trial.timing.workload == Some(Workload::Writes)
+                && trial.sample.len() < RACE_SEEDS_MIN;
             match trial.kind {
-                Kind::Own => (budget.seeds, events(trial.kind.share()[1])),
+                Kind::Plain => (budget.seeds, events(share)),
                 _ if count < self.all.len() => (0, 0),
-                Kind::Continued if races => (RACES as u64, budget.events),
-                _ => (u64::MAX, events(trial.kind.share()[1])),
+                Kind::Continued if races => (RACE_SEEDS_MIN as u64, budget.events),
+                _ => (u64::MAX, events(share)),
             }
         };
-        let due = |limit: &dyn Fn(&Series) -> (u64, u64)| {
+        let due = |limit: &dyn Fn(&TrialRuns) -> (u64, u64)| {
             let mut trials = self.all.iter().take(count).enumerate();
-            trials.find_map(|(at, trial)| {
-                let (seeds, events) = limit(trial);
-                Some((at, trial.sample.next_seeds(seeds, events))).filter(|it| it.1 > 0)
+            trials.find_map(|(index, trial)| {
+                let (seeds_max, events_max) = limit(trial);
+                let seeds = trial.sample.next_seeds(seeds_max, events_max);
+                (seeds > 0).then_some((index, seeds))
             })
         };
-        due(&first).or_else(|| due(&in_all))
+        due(&first_limits).or_else(|| due(&total_limits))
     }
 
-    /// Takes the results of the last task.
-    pub fn take(&mut self, sample: Sample) {
-        let (plain, trial) = (self.all[0].scenario.clone(), &mut self.all[self.at]);
+    /// Adds the results of the last task.
+    pub fn add_result(&mut self, sample: Sample) {
+        let (plain, trial) = (self.all[0].scenario.clone(), &mut self.all[self.pending]);
         trial.sample.append(sample);
         if trial.kind == Kind::Continued && trial.sample.len() as u64 <= FIRST_SEEDS {
             self.continued = Some(trial.sample.clone());
         }
-        if let Some(plain) =
-            plain.filter(|it| trial.may_need_patience && patience_matters(&trial.sample, it))
+        if let Some(plain) = plain
+            && trial.may_need_patience
+            && patience_matters(&trial.sample, &plain)
         {
             trial.may_need_patience = false;
             let (timings, scope) = (trial.timing.patient(&plain), trial.scope);
-            self.all.extend(
-                timings
-                    .into_iter()
-                    .map(|timing| Series::new((timing, scope))),
-            );
+            let added = timings.into_iter().map(|timing| (timing, scope));
+            self.all.extend(added.map(TrialRuns::new));
         }
     }
 
@@ -303,7 +308,7 @@ impl Trials {
     }
 
     pub(super) fn samples(&self) -> impl Iterator<Item = &Sample> {
-        self.all.iter().map(|it| &it.sample)
+        self.all.iter().map(|trial| &trial.sample)
     }
 }
 
@@ -329,5 +334,5 @@ fn patience_matters(sample: &Sample, scenario: &Scenario) -> bool {
     // Random clients are busy at the end of every run.
     let all_end = clients.all(|client| matches!(client.does, Does::Steps(_)));
     let mut both = [price.writes, price.reads].into_iter();
-    both.any(|of| of.unknown + of.refused > 0 || all_end && of.pending > 0)
+    both.any(|counts| counts.unknown + counts.refused > 0 || all_end && counts.pending > 0)
 }

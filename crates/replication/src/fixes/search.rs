@@ -1,5 +1,7 @@
-//! Searches for changes that keep a promise: it gives each candidate to the [`FixJudge`]. If none is a complete and cheap cure,
-//! it tries pairs.
+//! Searches for changes to a scenario that keep a broken promise. Each candidate goes to the [`FixJudge`]. If no single change is
+//! a complete and cheap cure, pairs are tried.
+//!
+//! The search runs nothing itself: the caller asks for the next [`Task`], runs it, and passes the result back.
 
 use std::sync::Arc;
 
@@ -13,19 +15,20 @@ use super::pairs::{self, PAIRS_OFFERED};
 use super::schedule::Budget;
 use super::systems::{Effort, InSystem, RealSystem};
 use super::{
-    Fix, Price, Sample, TIME_LIMIT, Task, TaskResult, Timing, Trial, candidates_under, differs,
-    entry_of,
+    Fix, Price, Sample, TIME_LIMIT, Task, TaskResult, Timing, Trial, candidates_in, differs,
+    fix_entry, run_to_end,
 };
 use crate::promise::{Causes, Promise, State};
 use crate::scenario::{Ack, Scenario};
 
-/// A search for what keeps a promise. It gives the next [`Task`], and takes the result.
+/// A search for the changes that keep a promise.
 pub struct FixSearch {
     pub(super) judge: FixJudge,
     promise: Promise,
     pub(super) system: RealSystem,
     /// Single changes, then pairs. The last pair may still be on trial.
     pub(super) candidates: Vec<Candidate>,
+    /// How many of the candidates are single changes.
     singles: usize,
     /// How many candidates have their verdict, or need none for the advice.
     judged: usize,
@@ -35,7 +38,7 @@ pub struct FixSearch {
 
 pub(super) struct Candidate {
     pub fix: Fix,
-    /// Its index with the judge.
+    /// The index of its case in the judge.
     pub case: usize,
     pub effort: Effort,
     /// The ids of the fixes that it combines.
@@ -44,7 +47,7 @@ pub(super) struct Candidate {
 
 /// A change that was tried.
 pub struct Tried<'a> {
-    /// Its number, which stays the same while the search goes on.
+    /// The change's index in the search, which stays the same while the search goes on.
     pub number: usize,
     /// The change.
     pub fix: &'a Fix,
@@ -57,8 +60,7 @@ pub struct Tried<'a> {
     /// Promises that it breaks under other seeds at least twice as often as they are broken without it.
     pub breaks: Vec<Promise>,
     /// The cost without the change, and with it. If the story has faults, it is that of the runs in which the clients go on.
-    /// Otherwise it counts all runs under other seeds. If there are none,
-    /// it counts only this run.
+    /// Otherwise it counts all runs under other seeds. If there are none, it counts only this run.
     pub prices: [Price; 2],
 }
 
@@ -72,11 +74,11 @@ impl Tried<'_> {
     /// `how` is how the promise is kept, if that needs saying.
     fn verdict_with(&self, how: Option<&str>) -> String {
         let Seeds { kept, broken, .. } = self.seeds;
-        let mut more = Vec::new();
+        let mut sentences = Vec::new();
         let first = match self.finding {
             Finding::Holds | Finding::HoldsBut => {
                 let others = self.seeds.counted - kept;
-                more.extend((others > 0).then(|| trn!(context: "runs", others, "The other one did not test it", "The other {others} did not test it")));
+                sentences.extend((others > 0).then(|| trn!(context: "runs", others, "The other one did not test it", "The other {others} did not test it")));
 
                 tr!(context: "said of a promise", "kept in {runs}", runs = self.seeds.share(kept))
             }
@@ -92,24 +94,22 @@ impl Tried<'_> {
                 trn!(context: "said of a promise", kept, "kept in this run and in one other", "kept in this run and in {runs} others", runs = grouped(kept.into()))
             }
         };
-        more.insert(
-            0,
-            match how {
-                Some(how) => tr!("{first}: {how}"),
-                None => first,
-            },
-        );
-        joined(&more, &|sentence, next| tr!("{sentence}. {next}"))
+        let opening = match how {
+            Some(how) => tr!("{first}: {how}"),
+            None => first,
+        };
+        sentences.insert(0, opening);
+        joined(&sentences, &|sentence, next| tr!("{sentence}. {next}"))
     }
 }
 
 impl FixSearch {
     /// A search for what keeps a promise in a run. The scenario must watch the promise.
     pub fn new(scenario: &Arc<Scenario>, seed: u64, promise: Promise) -> Self {
-        FixSearch::within(Budget::SEARCH, scenario, seed, promise)
+        FixSearch::with_budget(Budget::SEARCH, scenario, seed, promise)
     }
 
-    pub(super) fn within(
+    pub(super) fn with_budget(
         budget: Budget,
         scenario: &Arc<Scenario>,
         seed: u64,
@@ -133,7 +133,8 @@ impl FixSearch {
         self.promise = promise;
         self.system = self.system.clone().keeping(promise);
         (self.candidates, self.judged, self.pairs) = (Vec::new(), 0, None);
-        for fix in candidates_under(self.judge.story(), self.judge.seed, promise) {
+        let fixes = candidates_in(&*run_to_end(self.judge.story(), self.judge.seed), promise);
+        for fix in fixes {
             self.add(self.system.as_it_does(fix));
         }
         self.singles = self.candidates.len();
@@ -144,14 +145,14 @@ impl FixSearch {
         if let Ok(changed) = fix.applied_to(self.judge.story())
             && self
                 .cases()
-                .all(|it| differs(&changed, &self.judge.cases[it].scenario))
+                .all(|case| differs(&changed, &self.judge.cases[case].scenario))
         {
             let case = self.judge.add(Arc::new(changed));
             self.judge.cases[case].can_lose_writes = self.system.can_lose_writes(&fix);
             self.candidates.push(Candidate {
                 case,
                 effort: self.system.effort(&fix),
-                parts: entry_of(&fix.id).unwrap_or_default()["parts"].take(),
+                parts: fix_entry(&fix.id).unwrap_or_default()["parts"].take(),
                 fix,
             });
             self.copy_time_limits();
@@ -173,7 +174,7 @@ impl FixSearch {
     fn cases(&self) -> impl Iterator<Item = usize> {
         [STORY]
             .into_iter()
-            .chain(self.candidates.iter().map(|it| it.case))
+            .chain(self.candidates.iter().map(|candidate| candidate.case))
     }
 
     pub(super) fn judgement(&self, number: usize) -> Judgement<'_> {
@@ -188,12 +189,12 @@ impl FixSearch {
 
     /// What to run next; `None` at the end. Pass its result to [`take`](FixSearch::take) before you ask for the next task.
     pub fn next_task(&mut self) -> Option<Task> {
-        let own = self
+        let own_run_task = self
             .judge
-            .next_task(STORY, None, Depth::Own)
-            .or_else(|| (0..self.singles).find_map(|it| self.task_for(it, Depth::Own)));
-        if own.is_some() || self.before()?.of(self.promise).state != State::Broken {
-            return own;
+            .next_task(STORY, None, Depth::OwnRun)
+            .or_else(|| (0..self.singles).find_map(|number| self.task_for(number, Depth::OwnRun)));
+        if own_run_task.is_some() || self.before()?.of(self.promise).state != State::Broken {
+            return own_run_task;
         }
         while !self.is_decided() {
             if self.judged == self.candidates.len() {
@@ -212,16 +213,12 @@ impl FixSearch {
         }
         // At the end, it judges the rest, and counts under how many seeds the lucky changes help.
         self.judge.next_task(STORY, None, Depth::Seeds).or_else(|| {
-            (0..self.singles).find_map(|it| {
-                let is_luck = self.judgement(it).finding() == Finding::Luck;
-                self.task_for(
-                    it,
-                    if is_luck {
-                        Depth::Seeds
-                    } else {
-                        Depth::Verdict
-                    },
-                )
+            (0..self.singles).find_map(|number| {
+                let depth = match self.judgement(number).finding() {
+                    Finding::Luck => Depth::Seeds,
+                    _ => Depth::Verdict,
+                };
+                self.task_for(number, depth)
             })
         })
     }
@@ -259,7 +256,7 @@ impl FixSearch {
                     halves.push((finding, fix));
                 }
             }
-            self.pairs = Some(pairs::of(&halves));
+            self.pairs = Some(pairs::ranked(&halves));
         }
         if let Some(pair) = self.pairs.as_mut().and_then(Vec::pop) {
             self.add(pair);
@@ -269,13 +266,15 @@ impl FixSearch {
     /// The scenarios whose [`Trial`] it will ask for next. A caller with threads may make them all at once.
     #[doc(hidden)]
     pub fn untried(&self) -> impl Iterator<Item = &Arc<Scenario>> {
-        let cases = self.cases().map(|it| &self.judge.cases[it]);
-        cases.filter(|it| it.own.is_none()).map(|it| &it.scenario)
+        let cases = self.cases().map(|index| &self.judge.cases[index]);
+        cases
+            .filter(|case| case.own_run.is_none())
+            .map(|case| &case.scenario)
     }
 
-    /// Takes the result of the last task.
+    /// Adds the result of the last task.
     pub fn take(&mut self, result: TaskResult) {
-        self.judge.take(result);
+        self.judge.add_result(result);
         self.copy_time_limits();
     }
 
@@ -286,7 +285,7 @@ impl FixSearch {
 
     /// The run without any change; `None` until it has been made.
     pub fn before(&self) -> Option<&Trial> {
-        self.judge.cases[STORY].own.as_ref()
+        self.judge.cases[STORY].own_run.as_ref()
     }
 
     /// How the promise fares under other seeds without any change.
@@ -302,14 +301,14 @@ impl FixSearch {
     /// How many single changes have been tried in this run.
     pub fn tried_here(&self) -> usize {
         (0..self.singles)
-            .filter(|it| self.judgement(*it).case.own.is_some())
+            .filter(|number| self.judgement(*number).case.own_run.is_some())
             .count()
     }
 
     /// For how many single changes it is known whether they hold.
     pub fn settled(&self) -> usize {
         (0..self.singles)
-            .filter(|it| self.judgement(*it).is_settled())
+            .filter(|number| self.judgement(*number).is_settled())
             .count()
     }
 
@@ -331,9 +330,10 @@ impl FixSearch {
     #[doc(hidden)]
     pub fn outage(&self, number: usize) -> Option<String> {
         let judgement = self.judgement(number);
-        let faults = judgement
-            .outage()
-            .filter(|_| judgement.finding() <= Finding::Unproven)?;
+        let faults = judgement.outage()?;
+        if judgement.finding() > Finding::Unproven {
+            return None;
+        }
         let writes_stop = faults.stop_writes(self.judge.story());
         Some(if self.is_safe(number) {
             tr!(context: "said of a fix", "safe, but {writes_stop}")
@@ -354,7 +354,7 @@ impl FixSearch {
         );
         let can_lose = judgement.case.can_lose_writes
             || may_ack_alone
-            || loses(judgement.case.trials.seeds())
+            || loses(judgement.case.trials.plain_runs())
             || self.remark(number).is_some()
                 && (fails_over || self.promise == Promise::NoAckedWriteLost);
         judgement.finding() == Finding::Holds && !can_lose

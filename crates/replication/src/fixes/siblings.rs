@@ -1,4 +1,4 @@
-//! Siblings that pile up, because writes do not say which values they replace.
+//! Detects siblings (concurrent values of one key) that pile up, because writes do not say which values they replace.
 //!
 //! No promise is broken by that: nothing is lost. But each read gets larger, so it has a fix too.
 
@@ -9,10 +9,10 @@ use serde_json::{Value as Json, json};
 use text::msg;
 
 use super::trial::{Trial, trial};
-use super::{Fix, data, differs, read};
+use super::{Fix, build_fix, differs, fix_entry};
 use crate::scenario::{ClientOperation, Does, ProtocolKind, Scenario, Step, Versions, When};
 
-/// From how many values of one key on they are a pile. Two are an ordinary conflict.
+/// The fewest values of one key that count as a pile. Two are an ordinary conflict.
 const PILE_MIN: usize = 3;
 /// Under how many other seeds the fix is tried.
 const SEEDS: u64 = 20;
@@ -34,13 +34,14 @@ pub struct SiblingPile {
 }
 
 impl SiblingPile {
-    /// The largest pile of a run that has given `before`. `None` if there is none, or if the fix does not make it smaller.
+    /// The largest pile in `before`, the result of the run with this seed. `None` if there is none, or if the fix does not
+    /// make it smaller.
     pub fn of(scenario: &Scenario, seed: u64, before: &Trial) -> Option<Self> {
-        let (place, fix) = largest(before).zip(Self::fix_for(scenario, before))?;
+        let (key_index, fix) = largest_pile(before).zip(Self::fix_for(scenario, before))?;
         let changed = Arc::new(fix.applied_to(scenario).ok()?);
         let seeds = [seed].into_iter().chain(0..SEEDS);
-        let left = seeds.map(|seed| trial(&changed, seed).truth[place].values.len());
-        let (values_with_fix, truth) = (left.max()?, &before.truth[place]);
+        let sizes = seeds.map(|seed| trial(&changed, seed).truth[key_index].values.len());
+        let (values_with_fix, truth) = (sizes.max()?, &before.truth[key_index]);
         (values_with_fix < truth.values.len()).then(|| SiblingPile {
             key: truth.key.clone(),
             values: truth.values.len(),
@@ -54,25 +55,25 @@ impl SiblingPile {
     #[doc(hidden)]
     pub fn fix_for(scenario: &Scenario, before: &Trial) -> Option<Fix> {
         let structure = &scenario.structure;
-        largest(before).filter(|_| {
-            structure.kind == ProtocolKind::Leaderless && structure.versions == Versions::Dotted
-        })?;
-        let (id, data) = ("read_first", data());
-        let entry = data["fixes"].as_array()?.iter().find(|of| of["id"] == id)?;
+        if structure.kind != ProtocolKind::Leaderless || structure.versions != Versions::Dotted {
+            return None;
+        }
+        largest_pile(before)?;
+        let id = "read_first";
         let why = msg!("A write replaces only the values that its context names.");
-        let fix = read(id, entry, why, scenario, None)?;
+        let fix = build_fix(id, &fix_entry(id)?, why, scenario, None)?;
         differs(&fix.applied_to(scenario).ok()?, scenario).then_some(fix)
     }
 }
 
-/// The number of the key with the most values, if these are a pile.
-fn largest(trial: &Trial) -> Option<usize> {
+/// The index of the key with the most values, if these are a pile.
+fn largest_pile(trial: &Trial) -> Option<usize> {
     let sizes = trial.truth.iter().map(|truth| truth.values.len());
-    let (place, size) = sizes.enumerate().max_by_key(|(_, size)| *size)?;
-    (size >= PILE_MIN).then_some(place)
+    let (key_index, size) = sizes.enumerate().max_by_key(|(_, size)| *size)?;
+    (size >= PILE_MIN).then_some(key_index)
 }
 
-/// Writes carry their context, and each write in a list comes after a read of its key.
+/// The changes that make writes carry their causal context, and put a read of its key before each listed write.
 pub(super) fn read_first(scenario: &Scenario) -> Vec<(String, Json)> {
     let mut changes = Vec::new();
     if scenario.settings.options.blind_writes {
@@ -101,7 +102,7 @@ fn with_reads(scenario: &Scenario, steps: &[Step], written: &[Json]) -> Vec<Json
             && !matches!(last, Some(ClientOperation::Read(keys)) if keys.contains(key))
         {
             let mut read = json!({ "read": [scenario.names.keys[usize::from(key.0)]] });
-            if let Some(wait_ms) = json.as_object_mut().and_then(|it| it.remove("wait_ms")) {
+            if let Some(wait_ms) = json.as_object_mut().and_then(|map| map.remove("wait_ms")) {
                 read["wait_ms"] = wait_ms;
             }
             does.push(read);

@@ -1,4 +1,4 @@
-//! What a fix is in a real system: one of its settings, work for the application, or impossible.
+//! Maps a fix to a real system, such as PostgreSQL: to one of its settings, to work for the application, or to "not available".
 //!
 //! The table is `real_settings.json`. There, a system has one of these for a fix:
 //!
@@ -25,7 +25,7 @@ use serde_json::Value as Json;
 use text::language::{joined, sentences, tr_with};
 use text::{msg, tr};
 
-use super::{Fix, TIME_LIMIT, entry_of};
+use super::{Fix, TIME_LIMIT, fix_entry, items};
 use crate::primitives::ids::NodeId;
 use crate::promise::Promise;
 use crate::scenario::presets::{Preset, named_quorum};
@@ -37,7 +37,7 @@ use crate::scenario::{Scenario, fields};
 /// The real system of a scenario's preset.
 #[derive(Clone, Debug)]
 pub struct RealSystem {
-    /// Its entry in the table; `None` if the scenario has no preset.
+    /// The system's entry in the table; `None` if the scenario has no preset.
     entry: Option<Json>,
     nodes: u8,
     copies: u8,
@@ -67,11 +67,11 @@ pub struct InSystem {
 #[serde(rename_all = "snake_case")]
 #[non_exhaustive]
 pub enum Support {
-    /// It has a setting for it.
+    /// The system has a setting for the fix.
     Setting,
     /// The application has to do it.
     Application,
-    /// It can't do that.
+    /// The system can't do that.
     Lacking,
 }
 
@@ -96,7 +96,7 @@ impl RealSystem {
         Self::with_preset(scenario, Some(preset))
     }
 
-    /// What to say above the verdicts: why a scenario has [unchecked times](super::has_unchecked_times) and what its preset
+    /// A caveat to show above the verdicts: why a scenario has [unchecked times](super::has_unchecked_times) and what its preset
     /// leaves out, and whether it adds a failover tool.
     #[doc(hidden)]
     pub fn caveat(scenario: &Scenario) -> Option<String> {
@@ -121,18 +121,19 @@ impl RealSystem {
     }
 
     pub(super) fn has_setting(&self, id: &str) -> bool {
-        self.entry.iter().any(|it| it["fixes"][id].is_string())
+        (self.entry.as_ref()).is_some_and(|entry| entry["fixes"][id].is_string())
     }
 
     /// Whether a fix comes down to the setting of an `earlier` one, or only asks for more.
     pub(super) fn repeats(&self, fix: &Fix, earlier: &Fix) -> bool {
-        let how = |fix| self.says_of(fix).into_iter().find_map(|it| it.how);
-        self.asks_less(earlier, fix) || how(fix).is_some_and(|own| Some(own) == how(earlier))
+        let how = |fix| self.says_of(fix).into_iter().find_map(|mapped| mapped.how);
+        self.asks_less(earlier, fix)
+            || how(fix).is_some_and(|setting| Some(setting) == how(earlier))
     }
 
     /// Whether `lesser` uses the same setting as `fix`, and asks for less besides.
     pub(super) fn asks_less(&self, lesser: &Fix, fix: &Fix) -> bool {
-        let mut groups = self.entry.iter().flat_map(|it| items(&it["same_setting"]));
+        let mut groups = (self.entry.iter()).flat_map(|entry| items(&entry["same_setting"]));
         groups.any(|group| {
             let mut later = items(group).skip_while(|id| **id != lesser.id).skip(1);
             later.any(|id| *id == fix.id)
@@ -141,26 +142,23 @@ impl RealSystem {
 
     /// Whether a failover of the real system can lose an acknowledged write in spite of this fix, or of one half of this pair.
     pub(super) fn can_lose_writes(&self, fix: &Fix) -> bool {
-        let mut lists = self.entry.iter().map(|it| &it["can_lose_writes"]);
+        let mut lists = self.entry.iter().map(|entry| &entry["can_lose_writes"]);
         lists.any(|ids| fix.id.split('+').any(|id| has_fix(ids, id)))
     }
 
     /// Without a real system, every fix is a setting.
     pub(super) fn effort(&self, fix: &Fix) -> Effort {
-        let in_one = |entry: &Json| match self.in_system(entry, fix).map(|it| it.support) {
+        let Some(entry) = &self.entry else {
+            return Effort::Setting;
+        };
+        let is_add_on = |id| entry["fixes"][id]["add_on"].is_string();
+        match self.in_system(entry, fix).map(|mapped| mapped.support) {
             None => Effort::Unknown,
             Some(Support::Lacking) => Effort::Impossible,
-            _ if fix
-                .id
-                .split('+')
-                .any(|id| entry["fixes"][id]["add_on"].is_string()) =>
-            {
-                Effort::AddOn
-            }
+            _ if fix.id.split('+').any(is_add_on) => Effort::AddOn,
             Some(Support::Application) => Effort::Application,
             Some(Support::Setting) => Effort::Setting,
-        };
-        self.entry.as_ref().map_or(Effort::Setting, in_one)
+        }
     }
 
     /// The preset that a scenario's file names, if it does.
@@ -170,7 +168,7 @@ impl RealSystem {
         Some(document["preset"].as_str()?.to_owned())
     }
 
-    /// The same system, in which a setting counts only if it keeps this promise.
+    /// Makes a setting count only if it keeps this promise.
     #[must_use]
     pub fn keeping(self, promise: Promise) -> Self {
         RealSystem {
@@ -179,7 +177,7 @@ impl RealSystem {
         }
     }
 
-    /// The same system, which also has its settings for the cures of outages.
+    /// Adds the system's settings for the cures of outages.
     pub(super) fn with_outage_settings(mut self) -> Self {
         let table = outage_table();
         if let Some(entry) = &mut self.entry {
@@ -205,14 +203,13 @@ impl RealSystem {
     #[must_use]
     #[doc(hidden)]
     pub fn as_it_does(&self, mut fix: Fix) -> Fix {
-        let is_set = |fix: &Fix, pointer: &str| fix.changes.iter().any(|(it, _)| it == pointer);
         if let Some(entry) = &self.entry {
-            let own = items(&entry["does"])
-                .filter(|it| has_fix(&it["for"], &fix.id))
-                .filter(|it| u64::from(self.nodes) >= it["min_nodes"].as_u64().unwrap_or(0));
-            let changes = own.filter_map(|it| it["changes"].as_object()).flatten();
-            for (pointer, value) in changes {
-                fix.changes.retain(|(it, _)| it != pointer);
+            let rules = items(&entry["does"])
+                .filter(|rule| has_fix(&rule["for"], &fix.id))
+                .filter(|rule| u64::from(self.nodes) >= rule["min_nodes"].as_u64().unwrap_or(0));
+            let changes = rules.filter_map(|rule| rule["changes"].as_object());
+            for (pointer, value) in changes.flatten() {
+                fix.changes.retain(|(other, _)| other != pointer);
                 let value = if value == "{nodes}" {
                     self.nodes.into()
                 } else {
@@ -221,11 +218,10 @@ impl RealSystem {
                 fix.changes.push((pointer.clone(), value));
             }
         }
-        let (timeout_ms, retry) = (
-            number_in(&fix, fields::FAILURE_TIMEOUT_MS.pointer),
-            fields::LOCK_RETRY_MS.pointer,
-        );
-        if self.has_lock_retry && timeout_ms > 0 && !is_set(&fix, retry) {
+        let timeout_ms = number_in(&fix, fields::FAILURE_TIMEOUT_MS.pointer);
+        let retry = fields::LOCK_RETRY_MS.pointer;
+        let sets_retry = fix.changes.iter().any(|(pointer, _)| pointer == retry);
+        if self.has_lock_retry && timeout_ms > 0 && !sets_retry {
             fix.changes
                 .push((retry.to_owned(), (1000 * self.retry_s(timeout_ms)).into()));
         }
@@ -248,7 +244,7 @@ impl RealSystem {
                 }
             }
         }
-        let known = entry_of(&fix.id).unwrap_or_default();
+        let known = fix_entry(&fix.id).unwrap_or_default();
         if let (Some(size), Some(name)) = (raised, known["name"].as_str()) {
             fix.name = tr_with(name, &[("n", &size)]);
         }
@@ -268,15 +264,15 @@ impl RealSystem {
 
     /// What a fix is in the system. Empty if that is not known.
     pub fn says_of(&self, fix: &Fix) -> Vec<InSystem> {
-        let entries = self.entry.iter();
-        entries.filter_map(|of| self.in_system(of, fix)).collect()
+        let entry = self.entry.as_ref();
+        Vec::from_iter(entry.and_then(|entry| self.in_system(entry, fix)))
     }
 
     /// The name of the system, if it is known not to have this fix, or one half of this pair.
     #[doc(hidden)]
     pub fn lacking(&self, fix: &Fix) -> Option<String> {
-        let said = self.in_system(self.entry.as_ref()?, fix)?;
-        (said.support == Support::Lacking).then_some(said.system)
+        let mapped = self.in_system(self.entry.as_ref()?, fix)?;
+        (mapped.support == Support::Lacking).then_some(mapped.system)
     }
 
     fn with_preset(scenario: &Scenario, preset: Option<&str>) -> Self {
@@ -302,23 +298,27 @@ impl RealSystem {
             _ => cell(entry, id, fix),
         };
         let halves: Vec<_> = fix.id.split('+').map(half).collect();
-        let has = |support| halves.iter().flatten().any(|half| half.0 == support);
-        let support = match halves.contains(&None) {
-            _ if has(Support::Lacking) => Support::Lacking,
-            true => return None,
-            false if has(Support::Setting) => Support::Setting,
-            false => Support::Application,
+        let known = || halves.iter().flatten();
+        let has = |support| known().any(|(other, _)| *other == support);
+        let support = if has(Support::Lacking) {
+            Support::Lacking
+        } else if halves.contains(&None) {
+            return None;
+        } else if has(Support::Setting) {
+            Support::Setting
+        } else {
+            Support::Application
         };
-        let said = halves.iter().flatten().filter_map(|half| match *half {
+        let texts = known().filter_map(|half| match *half {
             _ if support == Support::Lacking => None,
             (Support::Application, None) if support == Support::Setting => {
                 Some(msg!("a change in the application"))
             }
             (_, how) => how,
         });
-        let said = said.map(|how| self.filled_in(entry, how, fix));
-        let said: Vec<String> = said.collect::<Option<_>>()?;
-        let how = joined(&said, &|a, b| tr!("{a}; {b}"));
+        let texts = texts.map(|how| self.filled_in(entry, how, fix));
+        let texts: Vec<String> = texts.collect::<Option<_>>()?;
+        let how = joined(&texts, &|a, b| tr!("{a}; {b}"));
         Some(InSystem {
             system: entry["name"].as_str()?.to_owned(),
             support,
@@ -333,17 +333,17 @@ impl RealSystem {
 
     /// Puts the numbers of the scenario and the fix into a setting. `None` if the system has no level for the fix's W or R.
     fn filled_in(&self, entry: &Json, how: &str, fix: &Fix) -> Option<String> {
-        let set = |pointer| number_in(fix, pointer);
-        let (nodes, min) = (
-            set("/protocol/nodes").max(self.nodes.into()),
-            set("/protocol/ack/min"),
-        );
-        let level = |size: u64| match self.levels(entry).find(|level| level.1 == size) {
+        let number_at = |pointer| number_in(fix, pointer);
+        let nodes = number_at("/protocol/nodes").max(self.nodes.into());
+        let min = number_at("/protocol/ack/min");
+        let ack_timeout_ms = number_at("/protocol/ack/timeout_ms");
+        let acks = number_at("/protocol/ack/any") + number_at("/protocol/ack/k");
+        let level = |size: u64| match self.levels(entry).find(|(_, other)| *other == size) {
             Some((name, _)) => Some(name),
             None => (size == 0 || entry["levels"].is_null()).then_some(""),
         };
-        let (w, r) = (set("/protocol/w"), set("/protocol/r"));
-        let timeout_ms = set("/protocol/failure_timeout_ms");
+        let (w, r) = (number_at("/protocol/w"), number_at("/protocol/r"));
+        let timeout_ms = number_at("/protocol/failure_timeout_ms");
         Some(tr_with(
             how,
             &[
@@ -354,15 +354,12 @@ impl RealSystem {
                 ("timeout_ms", &timeout_ms),
                 ("timeout_s", &timeout_ms.div_ceil(1000)),
                 ("retry_s", &self.retry_s(timeout_ms)),
-                ("ack_timeout_ms", &set("/protocol/ack/timeout_ms")),
-                (
-                    "ack_timeout_s",
-                    &set("/protocol/ack/timeout_ms").div_ceil(1000),
-                ),
-                ("acks", &(set("/protocol/ack/any") + set("/protocol/ack/k"))),
+                ("ack_timeout_ms", &ack_timeout_ms),
+                ("ack_timeout_s", &ack_timeout_ms.div_ceil(1000)),
+                ("acks", &acks),
                 ("min", &min),
                 ("min_followers", &min.saturating_sub(1)),
-                ("copies", &set("/protocol/copies")),
+                ("copies", &number_at("/protocol/copies")),
                 ("w", &w),
                 ("r", &r),
                 ("w_level", &level(w)?),
@@ -372,13 +369,15 @@ impl RealSystem {
     }
 }
 
+/// All replicas as a list for PostgreSQL's `synchronous_standby_names`.
+///
 /// The list has the first primary too, because that is a standby after a failover. With `*` instead, any client of the log would
 /// count, also one that is no standby.
 fn standby_names(scenario: &Scenario) -> String {
     let replicas = || scenario.structure.replicas();
     let consists_of = |node, signs: &str| {
         let mut chars = scenario.names.node(node).chars();
-        chars.all(|it| it.is_ascii_alphanumeric() || signs.contains(it))
+        chars.all(|ch| ch.is_ascii_alphanumeric() || signs.contains(ch))
     };
     // PostgreSQL rewrites an `application_name` that is not ASCII, so it would match nothing in the list.
     let are_usable = replicas().all(|node| consists_of(node, "_-. "));
@@ -389,7 +388,7 @@ fn standby_names(scenario: &Scenario) -> String {
             format!("node{}", node.0 + 1)
         } else if is_keyword
             || !consists_of(node, "_")
-            || name.starts_with(|it: char| it.is_ascii_digit())
+            || name.starts_with(|ch: char| ch.is_ascii_digit())
         {
             format!("\"{name}\"")
         } else {
@@ -413,7 +412,7 @@ impl std::fmt::Display for InSystem {
 
 /// The number that a fix sets at a pointer, or 0.
 pub(super) fn number_in(fix: &Fix, pointer: &str) -> u64 {
-    let change = fix.changes.iter().find(|(place, _)| place == pointer);
+    let change = fix.changes.iter().find(|(other, _)| other == pointer);
     change.and_then(|(_, value)| value.as_u64()).unwrap_or(0)
 }
 
@@ -423,8 +422,8 @@ fn table() -> Vec<Json> {
     let Ok(Json::Array(mut systems)) = table else {
         unreachable!("the real settings are a list in JSON: a test reads them")
     };
-    for place in 0..systems.len() {
-        let (earlier, [system, ..]) = systems.split_at_mut(place) else {
+    for index in 0..systems.len() {
+        let (earlier, [system, ..]) = systems.split_at_mut(index) else {
             break;
         };
         let like = earlier.iter().find(|other| other["name"] == system["like"]);
@@ -473,17 +472,17 @@ fn cell<'a>(system: &'a Json, id: &str, whole: &Fix) -> Option<(Support, Option<
 
 /// Whether the users of any system can make the fix with this id, which is `whole` or one half of it.
 fn needs_no_setting(id: &str, whole: &Fix) -> bool {
-    let entry = entry_of(id).unwrap_or_default();
+    let entry = fix_entry(id).unwrap_or_default();
     // A pair does not say which change is whose. If this half has no changes in the data, the pair's all count.
     entry["in_any_system"] == true
         || match &entry["changes"] {
-            Json::Object(changes) => changes.keys().all(|it| is_of_clients(it)),
-            _ => whole.changes.iter().all(|it| is_of_clients(&it.0)),
+            Json::Object(changes) => changes.keys().all(|pointer| affects_only_clients(pointer)),
+            _ => (whole.changes.iter()).all(|(pointer, _)| affects_only_clients(pointer)),
         }
 }
 
 /// Whether the value at a JSON pointer only decides what clients do, and where they send it.
-pub(super) fn is_of_clients(pointer: &str) -> bool {
+pub(super) fn affects_only_clients(pointer: &str) -> bool {
     let mut parts = ["/clients", "/script", "/reads", "/writes", TIME_LIMIT].into_iter();
     parts.any(|part| pointer.starts_with(part)) && pointer != "/reads/leader"
 }
@@ -496,16 +495,12 @@ fn has_fix(ids: &Json, id: &str) -> bool {
     items(ids).any(|other| other == id)
 }
 
-fn items(list: &Json) -> impl Iterator<Item = &Json> {
-    list.as_array().into_iter().flatten()
-}
-
 #[cfg(test)]
 mod tests {
     use serde_json::json;
 
     use super::*;
-    use crate::fixes::{candidates, data};
+    use crate::fixes::{candidates, fix_entries};
     use crate::primitives::time::SimTime;
     use crate::promise::Promise;
     use crate::scenario::presets::presets;
@@ -530,12 +525,11 @@ mod tests {
 
     #[test]
     fn each_preset_has_one_system_and_each_entry_is_about_a_fix() {
-        let (data, systems) = (data(), table());
+        let (fixes, systems) = (fix_entries(), table());
         for preset in presets() {
             let has_it = |system: &&Json| has_preset(system, &preset.id);
             assert_eq!(systems.iter().filter(has_it).count(), 1, "{}", preset.id);
         }
-        let fixes = data["fixes"].as_array().unwrap();
         for system in &systems {
             let is_like = |other: &Json| other["name"] == system["like"];
             assert!(system["like"].is_null() || systems.iter().any(is_like));

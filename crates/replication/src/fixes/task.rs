@@ -1,5 +1,7 @@
-//! The judge runs nothing itself. It gives the next [`Task`], and takes the result. So the command line can use threads, and the
-//! page can use a worker or short pieces of time.
+//! The unit of work of a search for fixes, or of grading an exercise.
+//!
+//! Searches and graders run nothing themselves: they hand out the next [`Task`], and get its result back. So the command line
+//! can use threads, and the page can use a worker or short time slices.
 
 use std::ops::Range;
 use std::sync::Arc;

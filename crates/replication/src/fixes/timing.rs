@@ -1,4 +1,5 @@
-//! Tells a story with other timings.
+//! Variations of a scenario's timing, under which a fix is tested. The *story* is the scenario without the fix, and the
+//! *incident* is its violation.
 //!
 //! Seeds vary the delays of messages, if the story lets them. They don't vary when clients act, when faults come, when
 //! clients give up, or how long applying takes. A change that only suits these times cures nothing.
@@ -10,16 +11,15 @@ use text::language::joined;
 use text::tr;
 
 use super::computed::has_unplanned_promotion;
-use super::workload::{Workload, fault_times_us, has_faults};
+use super::items;
+use super::workload::{Workload, fault_times_us, has_faults, waits_for_followers_us};
 use crate::primitives::delay::Delay;
 use crate::primitives::ids::NodeId;
 use crate::primitives::time::SimTime;
-use crate::scenario::{
-    Ack, AckWhen, ClientOperation, Does, ProtocolKind, ReadPolicy, Scenario, limits,
-};
+use crate::scenario::{AckWhen, ClientOperation, Does, ProtocolKind, ReadPolicy, Scenario, limits};
 
 /// How many times as long a patient client waits for an answer.
-const PATIENCE: u64 = 10;
+const PATIENCE_FACTOR: u64 = 10;
 /// How many pauses of a script get longer, at most. Each makes the run longer.
 const PAUSES_MAX: usize = 3;
 /// How many faults get a run with a single write after them, at most.
@@ -34,7 +34,7 @@ pub struct Timing {
     /// How long clients wait for an answer, if that is longer than in the story.
     client_timeout_ms: Option<u64>,
     /// If a fix adds failover managers: how many the story has. The others suffer each fault of the first one.
-    had_managers: Option<u8>,
+    story_managers: Option<u8>,
     /// What clients do besides their own steps.
     pub(super) workload: Option<Workload>,
 }
@@ -73,11 +73,11 @@ enum Pace {
 /// What a violation in a trial says about a fix.
 #[derive(Clone, Copy, PartialEq)]
 pub(super) enum Scope {
-    /// The trial only retells the story, so any violation counts against the fix.
+    /// The trial only changes the story's times, so any violation counts against the fix.
     Story,
-    /// It can add other causes. A violation counts if it has a cause of the incident, and is a remark otherwise.
+    /// The trial can add other causes. A violation counts if it has a cause of the incident, and is only a caveat otherwise.
     Incident,
-    /// It is harder than the incident. A violation is a remark.
+    /// The trial is harder than the incident. A violation is only a caveat.
     Beyond,
 }
 
@@ -85,20 +85,18 @@ impl Timing {
     /// The trials of `changed`, which is `story` with a fix. The first has the story's own times. The second lets the clients go
     /// on, and shows what the fix costs.
     pub(super) fn trials(story: &Scenario, changed: &Scenario) -> Vec<(Timing, Scope)> {
-        // No manager is spared only because the story does not know it.
-        let had_managers = Some(story.structure.managers)
-            .filter(|had| (1..changed.structure.managers).contains(had));
+        // Managers that the fix adds must not escape the faults only because the script does not name them.
+        let story_managers = Some(story.structure.managers)
+            .filter(|count| (1..changed.structure.managers).contains(count));
         let mut all = Vec::new();
         let mut add = |pace, workload, scope| {
-            all.push((
-                Timing {
-                    pace,
-                    client_timeout_ms: None,
-                    had_managers,
-                    workload,
-                },
-                scope,
-            ))
+            let timing = Timing {
+                pace,
+                client_timeout_ms: None,
+                story_managers,
+                workload,
+            };
+            all.push((timing, scope));
         };
         let (has_faults, slow_apply) = (has_faults(story), Pace::slow_apply(changed));
         add(Pace::AsWritten, None, Scope::Story);
@@ -107,29 +105,25 @@ impl Timing {
         }
         add(Pace::AsWritten, Some(Workload::Reads), Scope::Incident);
         for fault in 0..fault_times_us(story).len().min(SINGLE_WRITES_MAX) {
-            add(
-                Pace::AsWritten,
-                Some(Workload::OneWrite(fault)),
-                Scope::Incident,
-            );
+            let workload = Some(Workload::OneWrite(fault));
+            add(Pace::AsWritten, workload, Scope::Incident);
         }
         // A timeout may only outlast the story's faults. If the story has it too, it is no flaw of the fix.
-        let [before_us, after_us] =
-            [story, changed].map(|it| [waits_for_followers_us(it), it.settings.failure_timeout_us]);
-        let raised_us = (0..2)
-            .filter(|it| after_us[*it] > before_us[*it])
-            .map(|it| after_us[it])
-            .max();
-        let (timeout_us, scope) =
-            raised_us.map_or((after_us[0], Scope::Beyond), |us| (us, Scope::Incident));
+        let timeouts_us = |scenario: &Scenario| {
+            [
+                waits_for_followers_us(scenario),
+                scenario.settings.failure_timeout_us,
+            ]
+        };
+        let pairs = timeouts_us(story).into_iter().zip(timeouts_us(changed));
+        let raised_us = pairs.filter_map(|(old, new)| (new > old).then_some(new));
+        let (timeout_us, scope) = match raised_us.max() {
+            Some(us) => (us, Scope::Incident),
+            None => (waits_for_followers_us(changed), Scope::Beyond),
+        };
         if has_faults && timeout_us > 0 {
-            add(
-                Pace::LongFaults {
-                    by_us: 4 * timeout_us,
-                },
-                Some(Workload::Writes),
-                scope,
-            );
+            let by_us = 4 * timeout_us;
+            add(Pace::LongFaults { by_us }, Some(Workload::Writes), scope);
         }
         if jitter(changed) > Some(1.0) {
             add(Pace::MoreJitter, None, Scope::Beyond);
@@ -172,8 +166,8 @@ impl Timing {
 
     /// The `jitter` that it gives a scenario, if it raises that.
     pub(super) fn more_jitter(self, scenario: &Scenario) -> Option<f64> {
-        let own = jitter(scenario).filter(|_| self.pace == Pace::MoreJitter)?;
-        Some((own * own).min(*limits::JITTER.end()))
+        let current = jitter(scenario)?;
+        (self.pace == Pace::MoreJitter).then(|| (current * current).min(*limits::JITTER.end()))
     }
 
     /// Whether clients that give up could hide a violation in it.
@@ -186,10 +180,10 @@ impl Timing {
             }
     }
 
-    /// The same timing with patient clients. If the leader waits for its followers even longer than they do, or a failover
+    /// This timing with patient clients. If the leader waits for its followers even longer than they do, or a failover
     /// takes longer, there is a second one, in which they see what happens then.
     pub(super) fn patient(self, scenario: &Scenario) -> Vec<Timing> {
-        let mut timeouts_us = vec![PATIENCE * scenario.settings.client_timeout_us];
+        let mut timeouts_us = vec![PATIENCE_FACTOR * scenario.settings.client_timeout_us];
         let longest_us = waits_for_followers_us(scenario).max(scenario.settings.failure_timeout_us);
         if 2 * longest_us > timeouts_us[0] {
             timeouts_us.push(2 * longest_us);
@@ -204,43 +198,40 @@ impl Timing {
     /// The scenario with this timing. `None` if that changes nothing, or if the scenario does not allow it.
     pub(super) fn applied_to(&self, scenario: &Scenario) -> Option<Scenario> {
         let changes = self.changes(scenario);
-        let retimed = scenario.with_all(
-            changes
-                .iter()
-                .map(|(at, value)| (at.as_str(), value.clone())),
-        );
-        retimed.ok().filter(|_| !changes.is_empty())
+        if changes.is_empty() {
+            return None;
+        }
+        let changes = changes
+            .iter()
+            .map(|(pointer, value)| (pointer.as_str(), value.clone()));
+        scenario.with_all(changes).ok()
     }
 
     /// What gives a scenario this timing: JSON pointers, and the new value at each. If things happen later, the run
     /// ends later too.
     pub fn changes(&self, scenario: &Scenario) -> Vec<(String, Json)> {
         let mut changes = Vec::new();
-        let shared = self
-            .had_managers
-            .and_then(|had| with_shared_faults(scenario, had));
-        changes.extend(
-            shared
-                .iter()
-                .map(|it| ("/script".to_owned(), it.document["script"].clone())),
-        );
+        let shared = (self.story_managers).and_then(|count| with_shared_faults(scenario, count));
+        if let Some(shared) = &shared {
+            changes.push(("/script".to_owned(), shared.document["script"].clone()));
+        }
         let scenario = shared.as_ref().unwrap_or(scenario);
-        let mut later_us = self.pace.move_clients(scenario, &mut changes);
+        let mut extra_us = self.pace.move_clients(scenario, &mut changes);
         match self.pace {
             Pace::Story(halves) => {
-                later_us = later_us.max(move_script(scenario, halves, &mut changes))
+                extra_us = extra_us.max(move_script(scenario, halves, &mut changes))
             }
             Pace::SlowReplica { node, by_us } => {
-                later_us += slow_replica(scenario, node, by_us, &mut changes)
+                extra_us += slow_replica(scenario, node, by_us, &mut changes)
             }
             Pace::MoreJitter => changes.push((
                 "/network/jitter".to_owned(),
                 json!(self.more_jitter(scenario)),
             )),
-            Pace::LongFaults { by_us } => later_us = spread_script(scenario, by_us, &mut changes),
-            Pace::SlowApply { us } => later_us += slow_apply(scenario, us, &mut changes),
+            Pace::LongFaults { by_us } => extra_us = spread_script(scenario, by_us, &mut changes),
+            Pace::SlowApply { us } => extra_us += slow_apply(scenario, us, &mut changes),
             Pace::BeyondWindow { window_us } => {
-                later_us += slow_apply(scenario, 2 * window_us, &mut changes);
+                extra_us += slow_apply(scenario, 2 * window_us, &mut changes);
             }
             Pace::Jitter => changes.push(("/network/jitter".to_owned(), json!(JITTER))),
             Pace::AsWritten | Pace::Clients(_) => {}
@@ -253,17 +244,17 @@ impl Timing {
                     changes.push((pointer, json!(ms)));
                 }
             }
-            later_us += ms * 1000;
+            extra_us += ms * 1000;
         }
-        if later_us > 0 {
-            let end_ms = (scenario.limits.time.0 + later_us) / 1000;
+        if extra_us > 0 {
+            let end_ms = (scenario.limits.time.0 + extra_us) / 1000;
             let end_ms = end_ms.min(*limits::RUN_MS.end());
             changes.push(("/limits/time_ms".to_owned(), json!(end_ms)));
         }
         if let Some(workload) = self.workload {
             let retimed = Timing {
                 workload: None,
-                had_managers: None,
+                story_managers: None,
                 ..*self
             }
             .applied_to(scenario);
@@ -274,7 +265,7 @@ impl Timing {
 }
 
 impl Pace {
-    /// Clients that wait for it still get their answer, and a window after a write is still long enough.
+    /// Slow applying, within limits: waiting clients still get their answer, and a window after a write is still long enough.
     fn slow_apply(scenario: &Scenario) -> Option<Pace> {
         let us = match scenario.settings.reads {
             ReadPolicy::LeaderAfterWrite { window_us } => window_us / 4,
@@ -303,7 +294,7 @@ impl Pace {
 
     /// Adds the changes of the clients. Returns how much later the last of them is done, at most.
     fn move_clients(self, scenario: &Scenario, changes: &mut Vec<(String, Json)>) -> u64 {
-        let mut later_us = 0;
+        let mut extra_us = 0;
         for (client, plan) in scenario.clients.iter().enumerate() {
             let Does::Steps(steps) = &plan.does else {
                 if let Pace::Clients(halves) | Pace::Story(halves) = self {
@@ -321,7 +312,7 @@ impl Pace {
                 continue;
             };
             let (mut added_us, mut follows_write) = (0, false);
-            for (place, step) in steps.iter().enumerate() {
+            for (index, step) in steps.iter().enumerate() {
                 let is_read = matches!(step.act.deed, ClientOperation::Read(_));
                 let wait_us = match self {
                     Pace::Clients(halves) | Pace::Story(halves) => step.wait_us * halves / 2,
@@ -333,15 +324,15 @@ impl Pace {
                 if wait_us != step.wait_us {
                     let wait_ms = (wait_us / 1000).min(*limits::TIME_MS.end());
                     changes.push((
-                        format!("/clients/{client}/does/{place}/wait_ms"),
+                        format!("/clients/{client}/does/{index}/wait_ms"),
                         json!(wait_ms),
                     ));
                     added_us += wait_us.saturating_sub(step.wait_us);
                 }
             }
-            later_us = later_us.max(added_us);
+            extra_us = extra_us.max(added_us);
         }
-        later_us
+        extra_us
     }
 }
 
@@ -361,44 +352,21 @@ fn slow_replica(
     changes: &mut Vec<(String, Json)>,
 ) -> u64 {
     let name = scenario.names.node(node);
-    let others = Vec::from_iter(
-        scenario
-            .structure
-            .replicas()
-            .filter(|it| *it != node)
-            .map(|it| scenario.names.node(it)),
-    );
+    let others = scenario.structure.replicas().filter(|other| *other != node);
+    let others = Vec::from_iter(others.map(|other| scenario.names.node(other)));
     let entry = json!({ "at_ms": 0, "slow": name, "from": others, "by_ms": by_us / 1000 });
-    let script = scenario.document["script"]
-        .as_array()
-        .into_iter()
-        .flatten()
-        .cloned();
-    changes.push(("/script".to_owned(), script.chain([entry]).collect()));
-    let later_us = move_script(scenario, 4, changes) + 4 * by_us;
-    let mut pinned = scenario.document["deliveries"]
-        .as_array()
-        .cloned()
-        .unwrap_or_default();
-    pinned.retain(|it| it["to"] == name && it["lost"] == true);
+    let script = items(&scenario.document["script"]);
+    let script = script.cloned().chain([entry]).collect();
+    changes.push(("/script".to_owned(), script));
+    let extra_us = move_script(scenario, 4, changes) + 4 * by_us;
+    let mut pinned = Vec::from_iter(items(&scenario.document["deliveries"]).cloned());
+    pinned.retain(|delivery| delivery["to"] == name && delivery["lost"] == true);
     // A slow link delays all logs alike. Here the other logs can also overtake the first write.
     if scenario.structure.partitions > 1 && pinned.is_empty() {
         pinned.extend(others.iter().map(|from| json!({ "message": "append", "from": from, "to": name, "at_us": scenario.settings.client_timeout_us / 2 })));
     }
     changes.push(("/deliveries".to_owned(), pinned.into()));
-    later_us
-}
-
-/// After how long a leader goes on without a follower; 0 if it has no such timer.
-pub(super) fn waits_for_followers_us(scenario: &Scenario) -> u64 {
-    match scenario.settings.ack {
-        Ack::SemiSync { timeout_us, .. } | Ack::InSync { timeout_us, .. } => timeout_us,
-        // A silent member is expelled after this time.
-        Ack::Quorum if scenario.settings.options.ack_all_members => {
-            scenario.settings.failure_timeout_us
-        }
-        _ => 0,
-    }
+    extra_us
 }
 
 /// Adds the change of the time to apply. Returns how much later the clients are done, at most.
@@ -406,36 +374,33 @@ fn slow_apply(scenario: &Scenario, us: u64, changes: &mut Vec<(String, Json)>) -
     let ms = (us / 1000).min(*limits::WORK_MS.end() as u64);
     changes.push(("/protocol/apply_ms".to_owned(), json!(ms)));
     let is_waited_for = scenario.settings.ack_when == AckWhen::Applied;
-    let steps = scenario.step_ops().filter(|_| is_waited_for).count() as u64;
+    let steps = u64::from(is_waited_for) * scenario.step_ops().count() as u64;
     (steps + 1) * ms * 1000
 }
 
-/// The scenario with each entry about the first failover manager repeated for those after the first `had`. `None` if it has
+/// The scenario with each entry about the first failover manager repeated for those after the story's own. `None` if it has
 /// no such entry.
-fn with_shared_faults(scenario: &Scenario, had: u8) -> Option<Scenario> {
+fn with_shared_faults(scenario: &Scenario, story_managers: u8) -> Option<Scenario> {
     let mut managers = scenario.structure.managers();
     let first = json!(scenario.names.nodes[usize::from(managers.next()?.0)]);
-    let entries = scenario.document["script"].as_array().into_iter().flatten();
+    let entries = items(&scenario.document["script"]);
     let mut script: Vec<Json> = entries.clone().cloned().collect();
-    for added in managers.skip(usize::from(had) - 1) {
+    for added in managers.skip(usize::from(story_managers) - 1) {
         let name = json!(scenario.names.nodes[usize::from(added.0)]);
         for entry in entries.clone() {
-            let mut again = entry.clone();
-            replace(&mut again, &first, &name);
-            script.extend((again != *entry).then_some(again));
+            let mut copy = entry.clone();
+            replace(&mut copy, &first, &name);
+            script.extend((copy != *entry).then_some(copy));
         }
     }
     let is_longer = script.len() > entries.count();
-    scenario
-        .with("/script", script.into())
-        .ok()
-        .filter(|_| is_longer)
+    is_longer.then(|| scenario.with("/script", script.into()).ok())?
 }
 
 fn replace(json: &mut Json, old: &Json, new: &Json) {
     match json {
-        Json::Array(items) => items.iter_mut().for_each(|it| replace(it, old, new)),
-        Json::Object(fields) => fields.values_mut().for_each(|it| replace(it, old, new)),
+        Json::Array(list) => list.iter_mut().for_each(|item| replace(item, old, new)),
+        Json::Object(map) => map.values_mut().for_each(|value| replace(value, old, new)),
         _ if json == old => json.clone_from(new),
         _ => {}
     }
@@ -450,26 +415,25 @@ fn script_times(scenario: &Scenario) -> Vec<SimTime> {
 
 /// Adds the changes that make the first pauses of the script longer. Returns how much later it ends.
 fn spread_script(scenario: &Scenario, by_us: u64, changes: &mut Vec<(String, Json)>) -> u64 {
-    let (times, mut later_us) = (script_times(scenario), 0);
+    let (times, mut extra_us) = (script_times(scenario), 0);
     for entry in &scenario.script {
         let pauses = times.partition_point(|at| *at < entry.at).min(PAUSES_MAX);
-        later_us = pauses as u64 * by_us;
+        extra_us = pauses as u64 * by_us;
         for (name, per_ms) in [("at_ms", 1), ("at_us", 1000)] {
             let pointer = format!("/script/{}/{name}", entry.entry);
             if let Some(time) = scenario.document.pointer(&pointer).and_then(Json::as_f64) {
-                let time = time as u64 + later_us / 1000 * per_ms;
+                let time = time as u64 + extra_us / 1000 * per_ms;
                 changes.push((pointer, json!(time.min(limits::TIME_MS.end() * per_ms))));
             }
         }
     }
-    later_us
+    extra_us
 }
 
 /// Adds the changes of all times in the script and the deliveries. Returns how much later the script ends.
 fn move_script(scenario: &Scenario, halves: u64, changes: &mut Vec<(String, Json)>) -> u64 {
     for list in ["script", "deliveries"] {
-        let entries = scenario.document[list].as_array().into_iter().flatten();
-        for (place, entry) in entries.enumerate() {
+        for (index, entry) in items(&scenario.document[list]).enumerate() {
             for (name, per_ms) in [
                 ("at_ms", 1),
                 ("at_us", 1000),
@@ -478,7 +442,7 @@ fn move_script(scenario: &Scenario, halves: u64, changes: &mut Vec<(String, Json
             ] {
                 if let Some(time) = entry[name].as_f64() {
                     let time = (time as u64 * halves / 2).min(limits::TIME_MS.end() * per_ms);
-                    changes.push((format!("/{list}/{place}/{name}"), json!(time)));
+                    changes.push((format!("/{list}/{index}/{name}"), json!(time)));
                 }
             }
         }
@@ -524,7 +488,7 @@ impl fmt::Display for Timing {
             .client_timeout_ms
             .map(|ms| tr!("clients wait {ms} ms for an answer"));
         let managers = self
-            .had_managers
+            .story_managers
             .map(|_| tr!("the new managers suffer the same faults as the first").to_owned());
         let workload = self.workload.map(|workload| match workload {
             Workload::Reads => tr!("clients go on after the story").to_owned(),

@@ -1,23 +1,23 @@
-//! Runs a scenario once to its end: how each promise stands, what the run cost, and the final values.
+//! Runs a scenario once to its end: the state of each promise, what the run cost, and the final values.
 
 use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
-use crate::measure::{Latency, Operations, measure};
+use crate::measure::measure;
 use crate::primitives::ids::{Held, KeyId, PartitionId};
-use crate::primitives::time::SimTime;
 use crate::promise::{Promise, State};
-use crate::run::{self, Run};
+use crate::run::Run;
 use crate::scenario::Scenario;
 use crate::view::{NodeView, Role};
 
-use super::cost::CostMeter;
+use super::cost::{CostMeter, Price};
+use super::run_to_end;
 
 /// The results of one run.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Trial {
-    /// How each promise stands at the end, in the order of [`Promise::ALL`], up to the last one that is watched.
+    /// The state of each promise at the end, in the order of [`Promise::ALL`], up to the last one that is watched.
     pub promises: Vec<Standing>,
     /// What the run cost.
     pub price: Price,
@@ -25,10 +25,10 @@ pub struct Trial {
     pub truth: Vec<Truth>,
 }
 
-/// How a promise stands at the end.
+/// The state of a promise at the end of a run.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Standing {
-    /// How it stands.
+    /// Whether the promise was kept or broken.
     pub state: State,
     /// How often it was tested.
     pub checked: u32,
@@ -38,53 +38,18 @@ pub struct Standing {
     pub first: Option<String>,
 }
 
-/// What a run cost its clients and its busiest replica.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Price {
-    /// The time from the beginning of a write until its client heard "done"; `None` if no write was
-    /// acknowledged.
-    pub write_latency_us: Option<Latency>,
-    /// The time from the beginning of a read to its answer; `None` if no read was answered.
-    pub read_latency_us: Option<Latency>,
-    /// How writes ended.
-    pub writes: Operations,
-    /// How reads ended.
-    pub reads: Operations,
-    /// The replica with the most work; `None` if there was no work.
-    pub busiest: Option<Load>,
-}
-
-/// The replica with the most work. In systems with leaders, the work is clients' requests. In leaderless
-/// systems, it is looking up and storing values.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Load {
-    /// Its name.
-    pub node: String,
-    /// How much of the work it did.
-    pub handled: u32,
-    /// All work together.
-    pub of: u32,
-}
-
-impl Load {
-    /// Its share, in percent.
-    pub fn percent(&self) -> u32 {
-        (u64::from(self.handled) * 100 / u64::from(self.of.max(1))) as u32
-    }
-}
-
 /// The final value of a key.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Truth {
     /// The key's name.
     pub key: String,
-    /// Its value in words. With one leader, this is the leader's value. Otherwise it is the newest version on
+    /// The value as text. With one leader, this is the leader's value. Otherwise it is the newest version on
     /// any replica. Several values are siblings, or those of copies that stay different.
     pub values: Vec<String>,
 }
 
 impl Trial {
-    /// How a promise stands. It is unknown if the scenario does not watch it.
+    /// The state of a promise. It is unknown if the scenario does not watch it.
     pub fn of(&self, promise: Promise) -> &Standing {
         const UNKNOWN: &Standing = &Standing {
             state: State::Unknown,
@@ -102,16 +67,14 @@ impl Trial {
         Trial {
             promises: promises.map(|promise| standing(run, promise)).collect(),
             price: price(run),
-            truth: truth(run),
+            truth: final_values(run),
         }
     }
 }
 
 /// Runs a scenario to its end and measures it.
 pub fn trial(scenario: &Arc<Scenario>, seed: u64) -> Trial {
-    let mut run = run::open(Arc::clone(scenario), seed);
-    run.seek(SimTime(u64::MAX));
-    Trial::of_run(run.as_ref())
+    Trial::of_run(run_to_end(scenario, seed).as_ref())
 }
 
 fn standing(run: &dyn Run, promise: Promise) -> Standing {
@@ -138,7 +101,7 @@ fn price(run: &dyn Run) -> Price {
     }
 }
 
-fn truth(run: &dyn Run) -> Vec<Truth> {
+fn final_values(run: &dyn Run) -> Vec<Truth> {
     let (nodes, scenario) = (run.nodes(), run.scenario());
     let names = &scenario.names;
     let keys = (0..scenario.structure.keys).map(KeyId);
@@ -173,9 +136,9 @@ fn newest(nodes: &[NodeView], key: KeyId) -> Vec<Held> {
         let held = node.held.get(usize::from(key.0)).copied();
         let siblings = node.siblings.iter().filter(|(other, _)| *other == key);
         for held in held.into_iter().chain(siblings.map(|(_, held)| *held)) {
-            let covers = |one: &Held, other: &Held| match (one.version, other.version) {
-                (Some(one), Some(other)) if one.wins_by_arrival() => one == other,
-                (Some(one), Some(other)) => one.covers(&other),
+            let covers = |a: &Held, b: &Held| match (a.version, b.version) {
+                (Some(a), Some(b)) if a.wins_by_arrival() => a == b,
+                (Some(a), Some(b)) => a.covers(&b),
                 (_, None) => true,
                 (None, Some(_)) => false,
             };

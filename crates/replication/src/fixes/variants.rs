@@ -1,12 +1,12 @@
 //! Variants of a run with another setting, to compare the run with.
 //!
-//! Each variant changes one setting, at the same places in the document as the page's controls. The list is
+//! Each variant changes one setting, in the same fields of the document as the page's controls. The list is
 //! data, in `variants.json`. It says nothing about the effect of a change.
 
 use serde_json::Value as Json;
 use text::tr;
 
-use super::{Fix, computed, differs};
+use super::{Fix, computed, differs, items, kind_name};
 use crate::scenario::{ProtocolKind, Scenario};
 
 /// The variants of one setting.
@@ -22,23 +22,17 @@ pub struct Variants {
 pub fn variants(scenario: &Scenario) -> Vec<Variants> {
     let data: Json = serde_json::from_str(include_str!("../../variants.json"))
         .expect("the variants are JSON: a test reads them");
-    let kind = match scenario.structure.kind {
-        ProtocolKind::SingleLeader => "single_leader",
-        ProtocolKind::MultiLeader => "multi_leader",
-        ProtocolKind::Leaderless => "leaderless",
-    };
-    let groups = data.as_array().into_iter().flatten();
-    let groups = groups.filter(|group| {
-        let mut kinds = group["kinds"].as_array().into_iter().flatten();
+    let kind = kind_name(scenario);
+    let groups = items(&data).filter(|group| {
         // Without faults, no leader is replaced.
-        kinds.any(|other| other == kind)
+        items(&group["kinds"]).any(|other| other == kind)
             && (group["when"] != "failover" || computed::can_fail_over(scenario))
             && (group["when"] != "regions" || scenario.structure.regions > 1)
     });
     let mut found: Vec<Variants> = groups
         .map(|group| Variants {
             name: tr(group["name"].as_str().unwrap_or_default()).to_owned(),
-            fixes: fitting(scenario, read(group)),
+            fixes: fitting(scenario, listed_variants(group)),
         })
         .collect();
     if scenario.structure.kind == ProtocolKind::Leaderless {
@@ -55,12 +49,11 @@ pub fn variants(scenario: &Scenario) -> Vec<Variants> {
 /// The single change that makes a scenario run like another one, if it is one of the scenario's variants. It
 /// puts the difference between the two into words.
 pub fn variant_to(scenario: &Scenario, other: &Scenario) -> Option<Fix> {
-    let all = variants(scenario).into_iter().flat_map(|group| group.fixes);
-    let mut same = all.filter(|fix| {
+    let mut all = variants(scenario).into_iter().flat_map(|group| group.fixes);
+    all.find(|fix| {
         let result = fix.applied_to(scenario);
         result.is_ok_and(|result| !differs(&result, other))
-    });
-    same.next()
+    })
 }
 
 /// The changes that fit the scenario and make it run differently.
@@ -72,8 +65,7 @@ fn fitting(scenario: &Scenario, fixes: Vec<Fix>) -> Vec<Fix> {
     fixes.into_iter().filter(runs_differently).collect()
 }
 
-fn read(group: &Json) -> Vec<Fix> {
-    let of = group["of"].as_array().into_iter().flatten();
+fn listed_variants(group: &Json) -> Vec<Fix> {
     let fix = |entry: &Json| {
         let changes = entry["changes"].as_object().into_iter().flatten();
         let changes = changes.map(|(pointer, value)| (pointer.clone(), value.clone()));
@@ -84,7 +76,7 @@ fn read(group: &Json) -> Vec<Fix> {
             changes: changes.collect(),
         }
     };
-    of.map(fix).collect()
+    items(&group["of"]).map(fix).collect()
 }
 
 /// Extreme and middle values for W and R. Requests that set their own values get these instead.

@@ -1,4 +1,4 @@
-//! Lets the clients of a story go on.
+//! Adds client operations to a scenario (the *story*), so that a fix is tested beyond the story's own steps.
 //!
 //! A story has only the few operations that show its incident. A change can make one of them fail, or suit their order, and
 //! cure nothing. So the same clients get more operations, as entries of the script, until the system has settled.
@@ -10,15 +10,13 @@ use std::sync::Arc;
 
 use serde_json::{Value as Json, json};
 
-use super::TIME_LIMIT;
-use super::timing::waits_for_followers_us;
+use super::{TIME_LIMIT, items, run_to_end};
 use crate::engine::quiescence::settle_us;
 use crate::primitives::ids::KeyId;
 use crate::primitives::time::SimTime;
-use crate::run;
 use crate::scenario::read::clients::{ACTS, TERMS};
 use crate::scenario::{
-    Does, Intervention, ProtocolKind, RandomChanges, ReadPolicy, Scenario, limits,
+    Ack, Does, Intervention, ProtocolKind, RandomChanges, ReadPolicy, Scenario, Scripted, limits,
 };
 use crate::trace::Kind;
 
@@ -32,18 +30,18 @@ const FIRST_VALUE: usize = 1_000_000;
 /// What clients do besides their own steps.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Workload {
-    /// They repeat their reads after the story. No write comes before that, since it could hide a lost one.
+    /// Clients repeat their reads after the story. No write comes before that, since it could hide a lost one.
     Reads,
-    /// The same after a single write, just after the fault with this index.
+    /// As `Reads`, with a single write just after the fault with this index.
     OneWrite(usize),
-    /// They also write just after each fault, and go on reading and writing.
+    /// Clients also write just after each fault, and go on reading and writing.
     Writes,
-    /// They all read and write in bursts, which begin this many round trips before each fault.
+    /// All clients read and write in bursts, which begin this many round trips before each fault.
     Bursts(u64),
 }
 
 impl Workload {
-    /// The changes that add it to a scenario.
+    /// The changes that add this workload to a scenario.
     pub fn changes(self, scenario: &Scenario) -> Vec<(String, Json)> {
         let timeout_us = scenario.settings.client_timeout_us;
         let longest_us = limits::RUN_MS.end() * 1000;
@@ -58,7 +56,7 @@ impl Workload {
         for (index, &fault_us) in faults.iter().enumerate().take(FAULTS_MAX) {
             if let Workload::OneWrite(only) = self {
                 if index == only {
-                    script.add_round(fault_us + 1000, Route::Known, true);
+                    script.add_write_round(fault_us + 1000, Route::Known);
                 }
                 continue;
             }
@@ -68,38 +66,34 @@ impl Workload {
                 }
                 _ => fault_us,
             };
-            script.add_round(begin_us + 1000, Route::Known, true);
+            script.add_write_round(begin_us + 1000, Route::Known);
             // No write comes just before the next fault: losing it would be another incident.
             let next_us = faults.get(index + 1).copied();
             let pause_us = next_us.map_or(settle_us, |us| us - fault_us);
             if next_us.is_none() || pause_us >= 2 * timeout_us {
                 for at_us in [fault_us + pause_us / 4, fault_us + pause_us / 4 * 3] {
-                    script.add_round(at_us, Route::at(scenario, at_us), false);
-                    script.add_round(at_us, Route::at(scenario, at_us), true);
+                    script.add_read_round(at_us, Route::at(scenario, at_us));
+                    script.add_write_round(at_us, Route::at(scenario, at_us));
                 }
             }
         }
         script.stop_random_clients(end_us);
         let mut at_us = end_us + settle_us;
-        script.add_round(end_us, Route::at(scenario, end_us), false);
+        script.add_read_round(end_us, Route::at(scenario, end_us));
         if Route::at(scenario, at_us) == Route::Pinned {
-            script.add_round(at_us - timeout_us.min(settle_us), Route::Pinned, false);
+            script.add_read_round(at_us - timeout_us.min(settle_us), Route::Pinned);
             script.reconnect(at_us);
             at_us += settle_us;
         }
         // The last operations show whether the system still works. The first try may go to a replica that is down.
-        script.add_round(at_us, Route::Newest, false);
-        at_us += timeout_us;
-        for writes in [false, true, true] {
+        for writes in [false, false, true, true] {
             script.add_round(at_us, Route::Newest, writes);
             at_us += timeout_us;
         }
+        let limit_ms = (at_us + timeout_us).min(longest_us) / 1000;
         vec![
             ("/script".to_owned(), script.entries.into()),
-            (
-                TIME_LIMIT.to_owned(),
-                ((at_us + timeout_us).min(longest_us) / 1000).into(),
-            ),
+            (TIME_LIMIT.to_owned(), limit_ms.into()),
         ]
     }
 }
@@ -118,7 +112,7 @@ enum Route {
 impl Route {
     fn at(scenario: &Scenario, at_us: u64) -> Route {
         let (mut is_cut, mut paused) = (false, 0);
-        for entry in scenario.script.iter().filter(|it| it.at.0 <= at_us) {
+        for entry in scenario.script.iter().filter(|entry| entry.at.0 <= at_us) {
             match entry.does {
                 Intervention::Cut { .. } => is_cut = true,
                 Intervention::Heal { from: None, .. } => is_cut = false,
@@ -146,36 +140,32 @@ struct Operations {
 
 impl Operations {
     fn of(scenario: &Scenario, client: usize) -> Operations {
-        let (plan, document, names) = (
-            &scenario.clients[client],
-            &scenario.document,
-            &scenario.names,
-        );
+        let (document, names) = (&scenario.document, &scenario.names);
+        let plan = &scenario.clients[client];
         let mut all = Operations::default();
         if let Does::Random { keys, changes } = &plan.does {
             let rates = scenario.settings.rates[client];
             let keys = Vec::from_iter(keys.iter().map(|key| names.key(*key)));
-            all.reads
-                .extend((rates.reads_per_s > 0.0).then(|| json!({ "read": keys })));
-            all.writes
-                .extend((rates.writes_per_s > 0.0).then(|| match changes {
+            if rates.reads_per_s > 0.0 {
+                all.reads.push(json!({ "read": keys }));
+            }
+            if rates.writes_per_s > 0.0 {
+                all.writes.push(match changes {
                     RandomChanges::Write => json!({ "write": { keys[0]: 1 } }),
                     RandomChanges::Add => json!({ "add": { keys[0]: 1 } }),
                     RandomChanges::Items => json!({ "insert": { keys[0]: names.items.first() } }),
-                }));
+                });
+            }
         }
-        let steps = document["clients"][client]["does"]
-            .as_array()
-            .into_iter()
-            .flatten();
-        let script = document["script"].as_array().into_iter().flatten();
-        for step in steps.chain(script.filter(|it| it["client"] == plan.name)) {
+        let steps = items(&document["clients"][client]["does"]);
+        let script = items(&document["script"]);
+        for step in steps.chain(script.filter(|entry| entry["client"] == plan.name)) {
             let mut operation = Json::Null;
             for field in ACTS.into_iter().chain(TERMS) {
                 // A script can't have a lag budget of its own.
-                if let Some(value) = step
-                    .get(field)
-                    .filter(|it| field != "idempotency_key" && *it != "lag_budget")
+                if let Some(value) = step.get(field)
+                    && field != "idempotency_key"
+                    && value != "lag_budget"
                 {
                     operation[field] = value.clone();
                 }
@@ -204,23 +194,20 @@ struct Script<'a> {
 
 impl<'a> Script<'a> {
     fn of(scenario: &'a Scenario, workload: Workload) -> Self {
-        let mut clients =
-            Vec::from_iter((0..scenario.clients.len()).map(|it| Operations::of(scenario, it)));
+        let clients = (0..scenario.clients.len()).map(|client| Operations::of(scenario, client));
+        let mut clients = Vec::from_iter(clients);
         let has_bursts = matches!(workload, Workload::Bursts(_));
         if has_bursts {
             let keys = Vec::from_iter(
                 (0..scenario.structure.keys).map(|key| scenario.names.key(KeyId(key))),
             );
-            let write = clients.iter().find_map(|it| it.writes.first()).cloned();
+            let write = clients.iter().find_map(|ops| ops.writes.first()).cloned();
             for client in &mut clients {
                 client.reads.push(json!({ "read": keys }));
                 client.writes.extend(write.clone());
             }
         }
-        let entries = scenario.document["script"]
-            .as_array()
-            .cloned()
-            .unwrap_or_default();
+        let entries = items(&scenario.document["script"]).cloned().collect();
         Script {
             scenario,
             entries,
@@ -230,21 +217,26 @@ impl<'a> Script<'a> {
         }
     }
 
+    fn add_read_round(&mut self, at_us: u64, route: Route) {
+        self.add_round(at_us, route, false);
+    }
+
+    fn add_write_round(&mut self, at_us: u64, route: Route) {
+        self.add_round(at_us, route, true);
+    }
+
     /// Each client makes its reads, after one of its writes if `writes` is set.
     fn add_round(&mut self, at_us: u64, route: Route, writes: bool) {
         for _ in 0..if self.has_bursts { 2 } else { 1 } {
             self.write_rounds += usize::from(writes);
             for client in 0..self.clients.len() {
-                let own = &self.clients[client];
-                let write = own
-                    .writes
-                    .iter()
-                    .cycle()
-                    .nth(self.write_rounds)
-                    .filter(|_| writes);
-                let handed = own.handed_reads.iter().filter(|_| self.write_rounds == 0);
-                let reads = &own.reads[own.reads.len().saturating_sub(READS_MAX)..];
-                let all = write.into_iter().chain(reads).chain(handed.take(READS_MAX));
+                let operations = &self.clients[client];
+                let mut cycle = operations.writes.iter().cycle();
+                let write = writes.then(|| cycle.nth(self.write_rounds)).flatten();
+                let handed_max = if self.write_rounds == 0 { READS_MAX } else { 0 };
+                let handed = operations.handed_reads.iter().take(handed_max);
+                let reads = &operations.reads[operations.reads.len().saturating_sub(READS_MAX)..];
+                let all = write.into_iter().chain(reads).chain(handed);
                 for operation in Vec::from_iter(all.cloned()) {
                     self.add_operation(at_us, route, client, operation);
                 }
@@ -255,7 +247,7 @@ impl<'a> Script<'a> {
     fn add_operation(&mut self, at_us: u64, route: Route, client: usize, mut operation: Json) {
         for verb in ["write", "add"] {
             let values = operation.get_mut(verb).and_then(Json::as_object_mut);
-            for value in values.into_iter().flat_map(|it| it.values_mut()) {
+            for value in values.into_iter().flat_map(|fields| fields.values_mut()) {
                 if !value.is_array() && value.get("call").is_none() {
                     *value = (FIRST_VALUE + self.entries.len()).into();
                 }
@@ -264,7 +256,7 @@ impl<'a> Script<'a> {
         if self.scenario.structure.kind == ProtocolKind::SingleLeader && route != Route::Pinned {
             operation
                 .as_object_mut()
-                .and_then(|it| it.shift_remove("via"));
+                .and_then(|fields| fields.shift_remove("via"));
             operation["finds_leader"] = (route == Route::Newest).into();
         }
         operation["client"] = self.scenario.clients[client].name.as_str().into();
@@ -289,11 +281,8 @@ impl<'a> Script<'a> {
     /// Ends all cuts and pauses.
     fn reconnect(&mut self, at_us: u64) {
         self.add(at_us, json!({ "heal": "all" }));
-        let script = self.scenario.document["script"]
-            .as_array()
-            .into_iter()
-            .flatten();
-        for paused in script.filter_map(|it| it.get("pause")) {
+        let script = items(&self.scenario.document["script"]);
+        for paused in script.filter_map(|entry| entry.get("pause")) {
             self.add(at_us, json!({ "resume": paused }));
         }
     }
@@ -311,12 +300,8 @@ pub(super) fn has_faults(scenario: &Scenario) -> bool {
 
 /// The times at which the script begins or ends a fault.
 fn scripted_faults_us(scenario: &Scenario) -> impl Iterator<Item = u64> {
-    let is_stalled = |at| {
-        scenario
-            .structure
-            .replicas()
-            .any(|node| scenario.has_stopped_applying(node, at))
-    };
+    let replicas = || scenario.structure.replicas();
+    let is_stalled = move |at| replicas().any(|node| scenario.has_stopped_applying(node, at));
     let faults = scenario
         .script
         .iter()
@@ -333,17 +318,13 @@ fn scripted_faults_us(scenario: &Scenario) -> impl Iterator<Item = u64> {
 
 /// When faults begin or end, in order. If the script leaves a time open, the story's own run has it.
 pub(super) fn fault_times_us(scenario: &Scenario) -> Vec<u64> {
-    let is_open = scenario
-        .script
-        .iter()
-        .any(|it| scenario.trigger(it.entry).is_some());
-    let mut times = Vec::from_iter(scripted_faults_us(scenario).filter(|_| !is_open));
-    if is_open {
-        let mut run = run::open(Arc::new(scenario.clone()), scenario.seed);
-        run.seek(SimTime(u64::MAX));
-        let faults = run.records().iter().filter(|it| {
+    let has_trigger = |scripted: &Scripted| scenario.trigger(scripted.entry).is_some();
+    let mut times = Vec::new();
+    if scenario.script.iter().any(has_trigger) {
+        let run = run_to_end(&Arc::new(scenario.clone()), scenario.seed);
+        let faults = run.records().iter().filter(|record| {
             matches!(
-                it.kind,
+                record.kind,
                 Kind::Crashed { .. }
                     | Kind::Restarted { .. }
                     | Kind::Cut { .. }
@@ -353,7 +334,9 @@ pub(super) fn fault_times_us(scenario: &Scenario) -> Vec<u64> {
                     | Kind::Ordered { .. }
             )
         });
-        times.extend(faults.map(|it| it.at.0));
+        times.extend(faults.map(|record| record.at.0));
+    } else {
+        times.extend(scripted_faults_us(scenario));
     }
     times.dedup();
     times
@@ -368,8 +351,20 @@ pub(super) fn settling_time_us(scenario: &Scenario) -> u64 {
     };
     let lease_us = settings
         .fencing
-        .map_or(0, |it| it.lease_us + it.clock_error_us);
+        .map_or(0, |fencing| fencing.lease_us + fencing.clock_error_us);
     let failover_us =
         settle_us(settings, &scenario.structure, 0) + lease_us + waits_for_followers_us(scenario);
     window_us.max(failover_us * u64::from(has_faults(scenario))) + 2 * settings.client_timeout_us
+}
+
+/// After how long a leader goes on without a follower; 0 if it has no such timer.
+pub(super) fn waits_for_followers_us(scenario: &Scenario) -> u64 {
+    match scenario.settings.ack {
+        Ack::SemiSync { timeout_us, .. } | Ack::InSync { timeout_us, .. } => timeout_us,
+        // A silent member is expelled after this time.
+        Ack::Quorum if scenario.settings.options.ack_all_members => {
+            scenario.settings.failure_timeout_us
+        }
+        _ => 0,
+    }
 }

@@ -1,4 +1,4 @@
-//! What the figures of a survey take for granted, if that matters for them.
+//! Lists the modelling assumptions, such as where the replication lag arises, that affect the results of a survey.
 
 use super::Survey;
 use crate::scenario::fields;
@@ -10,93 +10,89 @@ use text::{msg, tr};
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Assumption {
-    /// What it is about: "Where the lag is". No two assumptions of a survey have the same subject.
+    /// The subject: "Where the lag is". No two assumptions of a survey have the same subject.
     pub subject: &'static str,
-    /// The place in the scenario that changes it, as a JSON pointer.
+    /// The JSON pointer of the scenario's field that changes the assumption.
     pub pointer: &'static str,
     /// What is assumed, in a few words.
     pub value: String,
 }
 
-/// What is assumed about a subject, if it matters for a survey.
-type Assumed = fn(&Survey) -> Option<String>;
-
-const SUBJECTS: [(&str, &str, Assumed); 7] = [
-    (msg!("Lag not sent yet"), "/network/lag_split", |survey| {
-        let premises = &survey.premises;
-        let loses = survey.lost_writes.some.hits > 0;
-        let has_many_leaders = premises.lag_us.is_some() && premises.silence_us.is_none();
-        let skips = premises.skips_lag && !survey.write_latency.is_empty();
-        let value = match (skips, premises.halves_lag && loses) {
-            _ if has_many_leaders && loses => {
-                tr!(context: "how much of the lag", "all that is not on the way")
-            }
-            (true, true) => {
-                tr!(context: "how much of the lag", "half in a crash, none while “done” waits")
-            }
-            (true, false) if premises.spikes_us.is_some() => {
-                tr!(context: "how much of the lag", "only half of each rise")
-            }
-            (true, false) => tr!(context: "how much of the lag", "none while “done” waits"),
-            (false, true) => tr!(context: "how much of the lag", "half"),
-            (false, false) => return None,
-        };
-        Some(value.to_owned())
-    }),
-    (
-        msg!("The lag rises"),
-        "/network/lag_spikes/together",
-        |survey| {
-            let [to_us, every_us] = survey.premises.spikes_us?;
-            let (to, every) = (duration(to_us), duration(every_us));
-            Some(if survey.premises.spikes_together {
-                tr!(context: "the lag rises", "to {to} about every {every}, for all followers at once")
-            } else {
-                tr!(context: "the lag rises", "to {to} about every {every}, for each follower alone")
-            })
-        },
-    ),
-    (
-        msg!("Lag with the distance"),
-        "/network/distance_ms",
-        |survey| {
-            let far_us = survey.premises.far_lag_us?;
-            (survey.stale.hits > 0).then(|| tr!("up to {time}", time = duration(far_us)))
-        },
-    ),
-    (msg!("Time to another copy"), "/protocol/legs", |survey| {
-        let [there_us, _] = survey.premises.copy_us?;
-        Some(tr!(
-            "{time}, and no replication lag",
-            time = duration(there_us)
-        ))
-    }),
-    (
-        msg!("“Done” usually waits for"),
-        "/protocol/ack",
-        |survey| survey.premises.waits_for.clone(),
-    ),
-    (msg!("Keys that can conflict"), "/clients", |survey| {
-        (survey.dropped.hits > 0).then(|| survey.premises.written_keys.to_string())
-    }),
-    (msg!("Spread of delays"), "/network/jitter", |survey| {
-        let jitter = fields::JITTER.get(&Json::Null) as u32;
-        survey
-            .assumes_jitter
-            .then(|| tr!("not given, so p99 = {jitter} × median"))
-    }),
-];
-
 impl Survey {
-    /// What these figures assume.
+    /// The assumptions that matter for these results.
     pub fn assumptions(&self) -> Vec<Assumption> {
-        let all = SUBJECTS.into_iter().filter_map(|(subject, pointer, of)| {
-            of(self).map(|value| Assumption {
+        let mut assumptions = Vec::new();
+        let mut add = |subject, pointer, value: Option<String>| {
+            assumptions.extend(value.map(|value| Assumption {
                 subject,
                 pointer,
                 value,
-            })
-        });
-        all.collect()
+            }));
+        };
+        let unsent_lag = self.unsent_lag().map(str::to_owned);
+        add(msg!("Lag not sent yet"), "/network/lag_split", unsent_lag);
+        let subject = msg!("The lag rises");
+        add(subject, "/network/lag_spikes/together", self.lag_spikes());
+        let subject = msg!("Lag with the distance");
+        add(subject, "/network/distance_ms", self.distant_lag());
+        let copy_delay = self.copy_delay();
+        add(msg!("Time to another copy"), "/protocol/legs", copy_delay);
+        let standbys = self.premises.waits_for.clone();
+        add(msg!("“Done” usually waits for"), "/protocol/ack", standbys);
+        let keys = (self.dropped.hits > 0).then(|| self.premises.written_keys.to_string());
+        add(msg!("Keys that can conflict"), "/clients", keys);
+        add(msg!("Spread of delays"), "/network/jitter", self.jitter());
+        assumptions
+    }
+
+    /// How much of the replication lag passes before the leader sends a write. That part decides what a crash loses, and how
+    /// long an acknowledgement takes.
+    fn unsent_lag(&self) -> Option<&'static str> {
+        let premises = &self.premises;
+        let loses_writes = self.lost_writes.some.hits > 0;
+        // Only a system with a single leader has `silence_us`.
+        let is_multi_leader = premises.lag_us.is_some() && premises.silence_us.is_none();
+        let affects_latency = premises.skips_lag && !self.write_latency.is_empty();
+        let affects_losses = premises.halves_lag && loses_writes;
+        Some(if is_multi_leader && loses_writes {
+            tr!(context: "how much of the lag", "all that is not on the way")
+        } else if affects_latency && affects_losses {
+            tr!(context: "how much of the lag", "half in a crash, none while “done” waits")
+        } else if affects_latency && premises.spikes_us.is_some() {
+            tr!(context: "how much of the lag", "only half of each rise")
+        } else if affects_latency {
+            tr!(context: "how much of the lag", "none while “done” waits")
+        } else if affects_losses {
+            tr!(context: "how much of the lag", "half")
+        } else {
+            return None;
+        })
+    }
+
+    fn lag_spikes(&self) -> Option<String> {
+        let [to_us, every_us] = self.premises.spikes_us?;
+        let (to, every) = (duration(to_us), duration(every_us));
+        Some(if self.premises.spikes_together {
+            tr!(context: "the lag rises", "to {to} about every {every}, for all followers at once")
+        } else {
+            tr!(context: "the lag rises", "to {to} about every {every}, for each follower alone")
+        })
+    }
+
+    fn distant_lag(&self) -> Option<String> {
+        let far_us = self.premises.far_lag_us?;
+        (self.stale.hits > 0).then(|| tr!("up to {time}", time = duration(far_us)))
+    }
+
+    fn copy_delay(&self) -> Option<String> {
+        let [write_us, _] = self.premises.copy_us?;
+        let time = duration(write_us);
+        Some(tr!("{time}, and no replication lag"))
+    }
+
+    fn jitter(&self) -> Option<String> {
+        let jitter = fields::JITTER.get(&Json::Null) as u32;
+        self.assumes_jitter
+            .then(|| tr!("not given, so p99 = {jitter} × median"))
     }
 }

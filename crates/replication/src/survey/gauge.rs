@@ -1,11 +1,13 @@
-//! Measures one run as it happens, a few hundred records at a time.
+//! Measures one run for a survey: latencies, stale reads, lost writes, outages and broken promises.
+//!
+//! The [`Gauge`] is the engine's trace sink. It buffers the records, and processes a few hundred at a time.
 
 use std::slice;
 use std::sync::Arc;
 
-use super::coordinated_omission::{Absents, Ask, Fate, Waited};
-use super::periods::{Tally, Value, Values};
-use super::regions::{Took, with_clients};
+use super::coordinated_omission::{EndedOp, OmittedOps, OpKind, OpResult};
+use super::periods::{RunStaleness, Tally, ValueRead};
+use super::regions::{RunLatencies, regions_with_clients};
 use super::waits::Waits;
 use super::{Asked, Outcomes, Period, Premises, Rate, Timed};
 use crate::facts::acknowledged::{Acknowledged, covers};
@@ -21,143 +23,142 @@ use crate::promise::{Promise, belongs};
 use crate::scenario::Scenario;
 use crate::trace::{Action, Kind, Outcome, Record, Seq, Sink};
 
-/// About how many records wait. Measuring and simulating are both faster if they take turns less often.
-const BATCH: usize = 256;
+/// About how many records are buffered. Measuring and simulating are both faster if they alternate less often.
+const BATCH_LEN: usize = 256;
 
 /// The measurements of a run so far.
 #[derive(Debug)]
 pub(super) struct Gauge {
     scenario: Arc<Scenario>,
     asked: Asked,
-    /// The records that wait to be measured.
+    /// The records that are not processed yet.
     batch: Vec<Record>,
     /// The time of the last record that the monitors got.
-    at: SimTime,
+    monitor_time: SimTime,
+    /// The monitors of the promises. `None` if no promise needs one.
     counters: Option<Box<Counters>>,
     /// The monitors at the start of a run. A copy is quicker than new ones, which read the scenario.
-    fresh: Option<Box<Counters>>,
+    initial_counters: Option<Box<Counters>>,
     /// Whether a monitor needs the records of messages.
     needs_messages: bool,
     outages: Outages,
-    /// Many leaders, if losses are asked for and something can fail.
+    /// Finds writes that are stranded on a leader that is down. Only with many leaders and a script, if losses are measured.
     stranded: Option<Stranded>,
-    /// By client: the place of its region in [`Measured::took_us`].
-    region: Vec<usize>,
-    /// Whether something has failed in this run.
-    has_failed: bool,
+    /// By client: the index of its region in [`RunMeasurements::took_us`].
+    region_indices: Vec<usize>,
+    has_had_fault: bool,
     /// By client: its open operation.
-    open: Vec<Option<Open>>,
-    /// When a client first heard "done".
-    first_done: Option<SimTime>,
-    /// Reads do not count for so long after that, in microseconds: see [`WarmUp`](super::WarmUp).
+    open_ops: Vec<Option<OpenOp>>,
+    /// When the first write was acknowledged to a client.
+    first_ack_at: Option<SimTime>,
+    /// For how long after `first_ack_at` reads do not count: see [`WarmUp`](super::WarmUp).
     warm_up_us: u64,
+    /// The newest acknowledged versions, which a read must return so as not to be stale.
     newest: Acknowledged,
     /// By key: its acknowledged writes, in order.
-    acked: Vec<Vec<Acked>>,
-    /// By client and key: its latest acknowledged write.
-    own: Vec<Option<Acked>>,
-    done: Vec<Done>,
-    /// By write, from #1: its first acknowledgement.
-    acknowledged: Vec<Option<Acknowledgement>>,
+    acked_by_key: Vec<Vec<AckedWrite>>,
+    /// By client and key: the client's latest acknowledged write.
+    own_writes: Vec<Option<AckedWrite>>,
+    client_acks: Vec<ClientAck>,
+    /// By [`WriteId`]: the write's first acknowledgement by a replica.
+    replica_acks: Vec<Option<Acknowledgement>>,
     /// The crashes and cuts.
     faults: Vec<Record>,
-    /// What nobody began, because clients waited.
-    absents: Absents,
+    omitted: OmittedOps,
     /// Whether an operation has ended since the last call of [`Gauge::may_be_complete`].
-    has_ended: bool,
+    has_op_ended: bool,
     /// What the run adds to a survey.
-    pub run: Measured,
-    /// For how long clients waited after a fault.
+    pub run: RunMeasurements,
     pub waits: Waits,
     /// The values that were read, by [`Period`].
-    pub values: [Values; 3],
+    pub values: [RunStaleness; 3],
 }
 
-/// The measurements of a run.
 #[derive(Debug, Default)]
-pub(super) struct Measured {
+pub(super) struct RunMeasurements {
     pub writes: Outcomes,
     pub reads: Outcomes,
     /// How long operations took, for each region that has clients.
-    pub took_us: Vec<Took>,
+    pub took_us: Vec<RunLatencies>,
     /// If something has failed: how many writes had been acknowledged until then, and how many dropped in conflicts.
     pub before_fault: Option<Tally>,
     /// The acknowledged writes until something failed, or until the end.
     pub usual_rate: Rate,
-    /// Includes those that are away.
+    /// Includes the stranded writes.
     pub lost_writes: u64,
     pub lost_us: u64,
-    /// Those that only regions have whose leader was down when the run ended.
-    pub writes_away: u64,
+    /// The writes that exist only in regions whose leader was down when the run ended.
+    pub stranded_writes: u64,
     pub outage_us: u64,
     pub longest_outage_us: u64,
     /// Whether an outage lasted until the run ended.
     pub has_unended_outage: bool,
 }
 
-/// An open operation.
+/// An operation that has begun and not ended.
 #[derive(Clone, Copy, Debug)]
-struct Open {
+struct OpenOp {
     op: OpId,
     action: Action,
     since: SimTime,
     /// Whether it began during an outage.
     in_outage: bool,
     /// If a leader recognised it as a repetition: the earlier write.
-    again: Option<WriteId>,
+    repeats: Option<WriteId>,
 }
 
-/// An acknowledged write.
 #[derive(Clone, Copy, Debug)]
-struct Acked {
+struct AckedWrite {
     version: Version,
     since: SimTime,
 }
 
 /// An acknowledgement that reached a client.
 #[derive(Clone, Copy, Debug)]
-struct Done {
-    told: Seq,
-    acked: Acknowledgement,
+struct ClientAck {
+    /// The record in which the client got it.
+    seq: Seq,
+    acknowledgement: Acknowledgement,
 }
 
 impl Gauge {
-    /// A gauge for runs of a scenario.
     pub fn new(scenario: &Arc<Scenario>, asked: &Asked) -> Self {
-        let regions = with_clients(scenario);
+        let regions = regions_with_clients(scenario);
         let by_client = scenario.structure.region_by_client.iter();
         let by_client = by_client.map(|region| regions.partition_point(|other| other < region));
         let warm_up = Premises::of(scenario).settling;
+        let warm_up = warm_up.filter(|warm_up| warm_up.is_left_out);
         let promises = asked.watched();
         let mut gauge = Gauge {
-            fresh: (!promises.is_empty()).then(|| Box::new(Counters::new(scenario, promises))),
+            initial_counters: (!promises.is_empty())
+                .then(|| Box::new(Counters::new(scenario, promises))),
             needs_messages: promises.contains(Promise::NoAckedWriteLost)
                 && needs_messages(scenario),
-            region: by_client.collect(),
-            has_failed: false,
-            first_done: None,
-            warm_up_us: warm_up.filter(|it| it.is_left_out).map_or(0, |it| it.us),
+            region_indices: by_client.collect(),
+            has_had_fault: false,
+            first_ack_at: None,
+            warm_up_us: warm_up.map_or(0, |warm_up| warm_up.us),
             scenario: Arc::clone(scenario),
             asked: asked.clone(),
             batch: Vec::new(),
-            at: SimTime::ZERO,
+            monitor_time: SimTime::ZERO,
             counters: None,
             outages: Outages::default(),
             stranded: None,
-            open: Vec::new(),
+            open_ops: Vec::new(),
             newest: Acknowledged::default(),
-            acked: Vec::new(),
-            own: Vec::new(),
-            done: Vec::new(),
-            acknowledged: Vec::new(),
+            acked_by_key: Vec::new(),
+            own_writes: Vec::new(),
+            client_acks: Vec::new(),
+            replica_acks: Vec::new(),
             faults: Vec::new(),
-            absents: Absents::new(scenario, regions.len()),
-            has_ended: false,
+            omitted: OmittedOps::new(scenario, regions.len()),
+            has_op_ended: false,
             waits: Waits::default(),
             values: Default::default(),
-            run: Measured {
-                took_us: vec![Took::default(); regions.len()],
-                ..Measured::default()
+            run: RunMeasurements {
+                took_us: vec![RunLatencies::default(); regions.len()],
+                ..RunMeasurements::default()
             },
         };
         gauge.begin();
@@ -166,79 +167,77 @@ impl Gauge {
 
     /// Forgets the previous run and prepares for the next one.
     pub fn begin(&mut self) {
-        let (clients, keys) = (
-            self.scenario.clients.len(),
-            usize::from(self.scenario.structure.keys),
-        );
+        let clients = self.scenario.clients.len();
+        let keys = usize::from(self.scenario.structure.keys);
         self.batch.clear();
-        self.at = SimTime::ZERO;
-        self.has_failed = false;
-        self.first_done = None;
-        self.counters.clone_from(&self.fresh);
+        self.monitor_time = SimTime::ZERO;
+        self.has_had_fault = false;
+        self.first_ack_at = None;
+        self.counters.clone_from(&self.initial_counters);
         self.outages = Outages::default();
         let can_lose = self.asked.losses && !self.scenario.script.is_empty();
         self.stranded = can_lose.then(|| Stranded::new(&self.scenario)).flatten();
-        self.open.clear();
-        self.open.resize(clients, None);
+        self.open_ops.clear();
+        self.open_ops.resize(clients, None);
         self.newest.clear();
-        self.acked.iter_mut().for_each(Vec::clear);
-        self.acked.resize(keys, Vec::new());
-        self.own.clear();
-        self.own.resize(clients * keys, None);
-        self.done.clear();
-        self.acknowledged.clear();
+        self.acked_by_key.iter_mut().for_each(Vec::clear);
+        self.acked_by_key.resize(keys, Vec::new());
+        self.own_writes.clear();
+        self.own_writes.resize(clients * keys, None);
+        self.client_acks.clear();
+        self.replica_acks.clear();
         self.faults.clear();
-        self.absents.clear();
+        self.omitted.clear();
         self.waits.begin(clients);
         self.run.clear();
-        self.values.iter_mut().for_each(Values::clear);
+        self.values.iter_mut().for_each(RunStaleness::clear);
     }
 
     /// Whether an operation has just ended and only operations are measured. If that was the last operation,
     /// nothing later matters.
     pub fn may_be_complete(&mut self) -> bool {
-        std::mem::take(&mut self.has_ended) && self.counters.is_none() && !self.asked.outages
+        std::mem::take(&mut self.has_op_ended) && self.counters.is_none() && !self.asked.outages
     }
 
     /// Call this when the run is over.
     pub fn end(&mut self, now: SimTime) {
-        self.take_batch();
+        self.process_batch();
         if let Some(counters) = &mut self.counters {
             counters.settle();
         }
-        for open in self.open.iter().flatten() {
+        for open in self.open_ops.iter().flatten() {
             let outcomes = self.run.outcomes(open.action);
             outcomes.pending += 1;
-            if self.has_failed {
+            if self.has_had_fault {
                 let client = usize::from(open.op.client.0);
                 self.waits
-                    .take(client, ask(open.action), [open.since.0, now.0], None);
+                    .record(client, op_kind(open.action), [open.since.0, now.0], None);
             }
             let is_early = now.since_us(open.since) < self.scenario.settings.client_timeout_us / 2;
             outcomes.cut_off += u64::from(is_early);
         }
-        if !self.has_failed {
-            self.note_rate(now);
+        if !self.has_had_fault {
+            self.record_usual_rate(now);
         }
-        self.add_absents();
+        self.add_omitted_ops();
         self.run.outage_us = self.outages.total_us(now);
-        self.run.longest_outage_us = self
-            .outages
-            .longest(now)
-            .map_or(0, |longest| longest.us_until(now));
+        let longest = self.outages.longest(now);
+        self.run.longest_outage_us = longest.map_or(0, |longest| longest.us_until(now));
         self.run.has_unended_outage = self.run.outage_us > 0 && self.is_in_outage();
-        self.measure_losses();
+        if self.asked.losses {
+            self.measure_losses();
+        }
     }
 
-    fn note_rate(&mut self, now: SimTime) {
+    fn record_usual_rate(&mut self, now: SimTime) {
         let (writes, us) = (self.run.writes.ok, now.0);
         self.run.usual_rate = Rate { writes, us };
     }
 
     /// Adds the operations that independent users would have begun while clients waited.
-    fn add_absents(&mut self) {
+    fn add_omitted_ops(&mut self) {
         let run = &mut self.run;
-        let patience_us = self.scenario.settings.client_timeout_us;
+        let timeout_us = self.scenario.settings.client_timeout_us;
         let outages = self.outages.all();
         let is_outage_at = |us: u64| {
             let begun = &outages[..outages.partition_point(|outage| outage.since.0 <= us)];
@@ -246,39 +245,39 @@ impl Gauge {
                 .last()
                 .is_some_and(|outage| outage.until.is_none_or(|until| us < until.0))
         };
-        self.absents.finish(is_outage_at, |absent| {
-            let (outcomes, timed) = match absent.ask {
-                Ask::Write => (&mut run.writes, Timed::Writes),
-                Ask::Read => (&mut run.reads, Timed::Reads),
+        self.omitted.finish(is_outage_at, |op| {
+            let (outcomes, timed) = match op.kind {
+                OpKind::Write => (&mut run.writes, Timed::Writes),
+                OpKind::Read => (&mut run.reads, Timed::Reads),
             };
-            match absent.fate {
-                Fate::Answered => outcomes.absent_ok += 1,
-                Fate::Refused => outcomes.refused += 1,
-                Fate::Unanswered => outcomes.absent_unknown += 1,
+            match op.result {
+                OpResult::Answered => outcomes.absent_ok += 1,
+                OpResult::Refused => outcomes.refused += 1,
+                OpResult::Unanswered => outcomes.absent_unknown += 1,
             }
-            if !absent.is_after_fault && absent.fate != Fate::Refused {
-                run.took_us[absent.region][timed as usize].push(absent.took_us.min(patience_us));
+            if !op.is_after_fault && op.result != OpResult::Refused {
+                run.took_us[op.region][timed as usize].push(op.latency_us.min(timeout_us));
             }
         });
     }
 
-    /// The count for a promise.
     pub fn count(&self, promise: Promise) -> Count {
         let counters = self.counters.as_ref();
         counters.map_or(Count::default(), |counters| counters.count(promise))
     }
 
     fn measure_losses(&mut self) {
-        let Some(counters) = self.counters.as_ref().filter(|_| self.asked.losses) else {
+        let Some(counters) = &self.counters else {
             return;
         };
         let mut lost = counters.lost().to_vec();
         if let Some(stranded) = &self.stranded {
-            self.run.writes_away = stranded.add_to(&mut lost) as u64;
+            self.run.stranded_writes = stranded.add_to(&mut lost) as u64;
         }
         let lost = lost.iter().map(|lost| {
-            let done = self.done.binary_search_by_key(&lost.told, |done| done.told);
-            (done.ok().map(|place| self.done[place].acked), lost.at)
+            let acks = &self.client_acks;
+            let index = acks.binary_search_by_key(&lost.told, |ack| ack.seq).ok();
+            (index.map(|index| acks[index].acknowledgement), lost.at)
         });
         let loss = Loss::new(&Vec::from_iter(lost), &self.faults);
         self.run.lost_writes = loss.writes.into();
@@ -286,64 +285,64 @@ impl Gauge {
     }
 
     #[inline(never)]
-    fn take_batch(&mut self) {
+    fn process_batch(&mut self) {
         let mut batch = std::mem::take(&mut self.batch);
         let mut rest = batch.as_slice();
         while let [first, others @ ..] = rest {
-            // If a number is missing, a message came in between.
+            // A gap in the sequence numbers means that the record of a message came in between.
             let seqs = (first.seq.0 + 1..).zip(others);
-            let group =
+            let related =
                 seqs.take_while(|(seq, other)| belongs(first, other) && other.seq.0 == *seq);
-            let (what, after) = rest.split_at(1 + group.count());
-            self.take(what);
+            let (group, after) = rest.split_at(1 + related.count());
+            self.process(group);
             rest = after;
         }
         batch.clear();
         self.batch = batch;
     }
 
-    /// Takes one record, or several that belong together.
+    /// Processes one record, or several that belong together.
     #[cfg_attr(not(any(feature = "parts", debug_assertions)), inline(always))]
-    fn take(&mut self, what: &[Record]) {
-        let record = &what[0];
+    fn process(&mut self, group: &[Record]) {
+        let record = &group[0];
         if let Some(counters) = &mut self.counters
             && Counters::hears(&record.kind)
         {
-            if record.at != self.at {
+            if record.at != self.monitor_time {
                 counters.settle();
-                self.at = record.at;
+                self.monitor_time = record.at;
             }
-            counters.observe(what);
+            counters.observe(group);
         }
         if let Some(stranded) = &mut self.stranded {
-            what.iter().for_each(|record| stranded.take(record));
+            group.iter().for_each(|record| stranded.take(record));
         }
         match record.kind {
-            Kind::Invoked { op, action } => self.invoked(op, action, record.at),
-            Kind::Saw { op, key, .. } => self.saw(op, key, what),
-            Kind::Ended { op, outcome } => self.ended(op, outcome, record),
+            Kind::Invoked { op, action } => self.on_invoked(op, action, record.at),
+            Kind::Saw { op, key, .. } => self.on_saw(op, key, group),
+            Kind::Ended { op, outcome } => self.on_ended(op, outcome, record),
             Kind::Recognised { op, earlier, .. } => {
                 if let Some(open) = self.open_mut(op) {
-                    open.again = Some(earlier);
+                    open.repeats = Some(earlier);
                 }
             }
             Kind::Acknowledged { write, .. } if self.asked.losses => {
-                grown(&mut self.acknowledged, write.0 as usize)
+                grown(&mut self.replica_acks, write.0 as usize)
                     .get_or_insert(Acknowledgement::of(record));
             }
             _ if is_routine(&record.kind) || is_about_a_message(&record.kind) => {}
-            _ => self.take_rare(record),
+            _ => self.process_rare(record),
         }
     }
 
-    /// Takes a record that may be a fault, or begin or end an outage. Stale reads and latencies depend on outages too.
+    /// Processes a record that may be a fault, or begin or end an outage. Stale reads and latencies depend on outages too.
     #[inline(never)]
-    fn take_rare(&mut self, record: &Record) {
+    fn process_rare(&mut self, record: &Record) {
         self.outages
             .take(slice::from_ref(record), Some(&self.scenario));
-        if !self.has_failed && is_a_fault(&record.kind) {
-            self.has_failed = true;
-            self.note_rate(record.at);
+        if !self.has_had_fault && is_a_fault(&record.kind) {
+            self.has_had_fault = true;
+            self.record_usual_rate(record.at);
             let dropped = self.count(Promise::NoSilentOverwrite).broken;
             self.run.before_fault = Some(Tally {
                 tests: self.run.writes.ok,
@@ -355,63 +354,66 @@ impl Gauge {
         }
     }
 
-    /// Whether there is an outage now.
     fn is_in_outage(&self) -> bool {
         let last = self.outages.all().last();
         last.is_some_and(|outage| outage.until.is_none())
     }
 
-    fn open_mut(&mut self, op: OpId) -> Option<&mut Open> {
-        let open = self.open[usize::from(op.client.0)].as_mut();
+    fn open_mut(&mut self, op: OpId) -> Option<&mut OpenOp> {
+        let open = self.open_ops[usize::from(op.client.0)].as_mut();
         open.filter(|open| open.op == op)
     }
 
     #[inline(never)]
-    fn invoked(&mut self, op: OpId, action: Action, since: SimTime) {
+    fn on_invoked(&mut self, op: OpId, action: Action, since: SimTime) {
         let client = usize::from(op.client.0);
-        self.open[client] = Some(Open {
+        self.open_ops[client] = Some(OpenOp {
             op,
             action,
             since,
             in_outage: self.is_in_outage(),
-            again: None,
+            repeats: None,
         });
-        if let (Action::Read { keys }, true) = (action, self.asked.staleness) {
+        if self.asked.staleness
+            && let Action::Read { keys } = action
+        {
             self.newest.begin_read(op.client, keys);
         }
     }
 
     #[inline(never)]
-    fn saw(&mut self, op: OpId, key: KeyId, what: &[Record]) {
+    fn on_saw(&mut self, op: OpId, key: KeyId, saw_records: &[Record]) {
         let client = usize::from(op.client.0);
-        let Some(open) = self.open[client].filter(|open| open.op == op && self.asked.staleness)
+        let Some(open) = self.open_ops[client].filter(|open| open.op == op && self.asked.staleness)
         else {
             return;
         };
-        let mut value = Value {
+        let mut value = ValueRead {
             in_outage: open.in_outage,
-            most_age_us: self
-                .first_done
+            max_age_us: self
+                .first_ack_at
                 .map_or(0, |first| open.since.0.saturating_sub(first.0)),
-            ..Value::default()
+            ..ValueRead::default()
         };
-        if value.most_age_us < self.warm_up_us {
+        if value.max_age_us < self.warm_up_us {
             return;
         }
         if let Some(newest) = self.newest.before_read(op.client, key) {
-            let missed = newest.is_missed_by(what);
+            let missed = newest.is_missed_by(saw_records);
             value.any = Some((open.since.since_us(newest.since), missed));
-            let acked = &self.acked[usize::from(key.0)][..newest.writes];
+            let acked = &self.acked_by_key[usize::from(key.0)][..newest.writes];
             if missed {
-                value.age_us = open.since.since_us(oldest_missed(acked, what));
+                value.age_us = open.since.since_us(oldest_missed(acked, saw_records));
             }
         }
-        let own = self.own[client * self.acked.len() + usize::from(key.0)];
-        value.own = own.map(|own| (open.since.since_us(own.since), !covers(what, own.version)));
+        let own_write = self.own_writes[client * self.acked_by_key.len() + usize::from(key.0)];
+        if let Some(AckedWrite { version, since }) = own_write {
+            value.own = Some((open.since.since_us(since), !covers(saw_records, version)));
+        }
         self.values[Period::Whole as usize].add(value);
         // Without a script, nothing fails.
         if !self.scenario.script.is_empty() {
-            let period = if self.has_failed {
+            let period = if self.has_had_fault {
                 Period::AfterFault
             } else {
                 Period::Usual
@@ -421,128 +423,123 @@ impl Gauge {
     }
 
     #[inline(never)]
-    fn ended(&mut self, op: OpId, outcome: Outcome, record: &Record) {
+    fn on_ended(&mut self, op: OpId, outcome: Outcome, record: &Record) {
         let client = usize::from(op.client.0);
-        let Some(open) = self.open[client].take_if(|open| open.op == op) else {
+        let Some(open) = self.open_ops[client].take_if(|open| open.op == op) else {
             return;
         };
         let outcomes = self.run.outcomes(open.action);
-        let (count, fate) = match outcome {
-            Outcome::Written { .. } | Outcome::Answered => (&mut outcomes.ok, Fate::Answered),
-            Outcome::Refused | Outcome::PositionLost => (&mut outcomes.refused, Fate::Refused),
-            Outcome::Unknown => (&mut outcomes.unknown, Fate::Unanswered),
+        let (count, result) = match outcome {
+            Outcome::Written { .. } | Outcome::Answered => (&mut outcomes.ok, OpResult::Answered),
+            Outcome::Refused | Outcome::PositionLost => (&mut outcomes.refused, OpResult::Refused),
+            Outcome::Unknown => (&mut outcomes.unknown, OpResult::Unanswered),
         };
         *count += 1;
-        if self.has_failed {
-            self.waits.take(
-                client,
-                ask(open.action),
-                [open.since.0, record.at.0],
-                Some(fate),
-            );
+        let kind = op_kind(open.action);
+        if self.has_had_fault {
+            let interval_us = [open.since.0, record.at.0];
+            self.waits.record(client, kind, interval_us, Some(result));
         }
         let took_us = record.at.since_us(open.since);
         if self.asked.latencies {
-            self.absents.take(
+            self.omitted.record(
                 client,
-                Waited {
-                    ask: ask(open.action),
-                    region: self.region[client],
-                    since_us: open.since.0,
-                    took_us,
-                    fate,
-                    is_after_fault: self.has_failed,
+                EndedOp {
+                    kind,
+                    region: self.region_indices[client],
+                    start_us: open.since.0,
+                    latency_us: took_us,
+                    result,
+                    is_after_fault: self.has_had_fault,
                 },
             );
         }
         match (open.action, outcome) {
             (Action::Write { write, key, .. }, Outcome::Written { version }) => {
-                self.time(client, [Timed::Writes, Timed::WritesAfterFault], took_us);
+                self.record_latency(client, [Timed::Writes, Timed::WritesAfterFault], took_us);
                 if self.asked.staleness {
                     self.acknowledge(client, key, version, &open, record.at);
                 }
                 if self.asked.losses {
-                    let write = open.again.unwrap_or(write);
-                    let said = self.acknowledged.get(write.0 as usize);
-                    let acked = said
-                        .copied()
-                        .flatten()
-                        .unwrap_or(Acknowledgement::of(record));
-                    let told = record.seq;
-                    self.done.push(Done { told, acked });
+                    let write = open.repeats.unwrap_or(write);
+                    let by_replica = self.replica_acks.get(write.0 as usize).copied().flatten();
+                    self.client_acks.push(ClientAck {
+                        seq: record.seq,
+                        acknowledgement: by_replica.unwrap_or(Acknowledgement::of(record)),
+                    });
                 }
             }
             (_, Outcome::Answered) => {
-                self.time(client, [Timed::Reads, Timed::ReadsAfterFault], took_us);
+                self.record_latency(client, [Timed::Reads, Timed::ReadsAfterFault], took_us);
             }
             // After a fault, the outages say for how long there was no answer.
-            (action, Outcome::Unknown) if !self.has_failed => {
+            (action, Outcome::Unknown) if !self.has_had_fault => {
                 let timed = match action {
                     Action::Write { .. } => Timed::Writes,
                     Action::Read { .. } => Timed::Reads,
                 };
-                let patience_us = self.scenario.settings.client_timeout_us;
-                self.time(client, [timed; 2], took_us.max(patience_us));
+                let timeout_us = self.scenario.settings.client_timeout_us;
+                self.record_latency(client, [timed; 2], took_us.max(timeout_us));
             }
             _ => {}
         }
     }
 
-    /// Takes a latency. `of` is what it counts for before something has failed, and after that.
-    fn time(&mut self, client: usize, of: [Timed; 2], took_us: u64) {
+    /// Records a latency in the first class before a fault, and in the second after one.
+    fn record_latency(&mut self, client: usize, classes: [Timed; 2], took_us: u64) {
         if self.asked.latencies {
-            let timed = of[usize::from(self.has_failed)];
-            self.run.took_us[self.region[client]][timed as usize].push(took_us);
+            let timed = classes[usize::from(self.has_had_fault)];
+            self.run.took_us[self.region_indices[client]][timed as usize].push(took_us);
         }
     }
 
-    /// A client hears that its write is done.
+    /// Records that a client got the acknowledgement of its write.
     fn acknowledge(
         &mut self,
         client: usize,
         key: KeyId,
         version: Version,
-        open: &Open,
+        open: &OpenOp,
         since: SimTime,
     ) {
-        self.first_done.get_or_insert(since);
-        let keys = self.acked.len();
+        self.first_ack_at.get_or_insert(since);
+        let keys = self.acked_by_key.len();
         self.newest.insert(key, version, since);
-        let acked = &mut self.acked[usize::from(key.0)];
-        // If versions have one order, each entry has the newest version so far. So the first missing one is
-        // found quickly.
+        let acked = &mut self.acked_by_key[usize::from(key.0)];
+        // If versions are totally ordered, each entry has the newest version so far. That lets `oldest_missed` search by bisection.
         let before = acked.last().map(|last| last.version);
-        let all = before.filter(|before| is_in_order(before) && before.covers(&version));
-        acked.push(Acked {
-            version: all.unwrap_or(version),
+        let newer_version =
+            before.filter(|before| is_totally_ordered(before) && before.covers(&version));
+        acked.push(AckedWrite {
+            version: newer_version.unwrap_or(version),
             since,
         });
-        let own = &mut self.own[client * keys + usize::from(key.0)];
+        let own_write = &mut self.own_writes[client * keys + usize::from(key.0)];
         // A repeated request does not make its write newer.
-        if open.again.is_none() || own.is_none_or(|own| !own.version.covers(&version)) {
-            *own = Some(Acked { version, since });
+        if open.repeats.is_none() || own_write.is_none_or(|last| !last.version.covers(&version)) {
+            *own_write = Some(AckedWrite { version, since });
         }
     }
 }
 
-fn ask(action: Action) -> Ask {
+fn op_kind(action: Action) -> OpKind {
     match action {
-        Action::Write { .. } => Ask::Write,
-        Action::Read { .. } => Ask::Read,
+        Action::Write { .. } => OpKind::Write,
+        Action::Read { .. } => OpKind::Read,
     }
 }
 
-/// Whether such versions have one order, so that one of two always covers the other.
-fn is_in_order(version: &Version) -> bool {
+/// Whether versions of this kind are totally ordered, so that one of two always covers the other.
+fn is_totally_ordered(version: &Version) -> bool {
     !matches!(version, Version::Dotted { .. })
 }
 
 /// When the first write that a read misses was acknowledged. The read must miss one of these.
-fn oldest_missed(acked: &[Acked], read: &[Record]) -> SimTime {
-    let has = |acked: &Acked| covers(read, acked.version);
+fn oldest_missed(acked: &[AckedWrite], read: &[Record]) -> SimTime {
+    let is_seen = |acked: &AckedWrite| covers(read, acked.version);
     let first = match acked.last() {
-        Some(last) if is_in_order(&last.version) => acked.partition_point(has),
-        _ => acked.iter().take_while(|acked| has(acked)).count(),
+        Some(last) if is_totally_ordered(&last.version) => acked.partition_point(is_seen),
+        _ => acked.iter().take_while(|acked| is_seen(acked)).count(),
     };
     acked[first.min(acked.len() - 1)].since
 }
@@ -556,7 +553,7 @@ fn is_a_fault(kind: &Kind) -> bool {
     }
 }
 
-/// What replicas do for each operation. Only monitors and losses depend on it.
+/// Whether replicas make such a record for each operation. Only monitors and losses depend on these.
 fn is_routine(kind: &Kind) -> bool {
     matches!(
         kind,
@@ -569,7 +566,7 @@ fn is_routine(kind: &Kind) -> bool {
     )
 }
 
-/// Most records are about messages, and no measurement depends on them.
+/// Whether a record is about a message. Most are, and no measurement depends on them.
 fn is_about_a_message(kind: &Kind) -> bool {
     matches!(
         kind,
@@ -588,15 +585,17 @@ impl Sink for Gauge {
             return;
         }
         // Records that belong together have the same time, so they stay in one batch.
-        if self.batch.len() >= BATCH && self.batch.last().is_some_and(|last| last.at < record.at) {
-            self.take_batch();
+        if self.batch.len() >= BATCH_LEN
+            && self.batch.last().is_some_and(|last| last.at < record.at)
+        {
+            self.process_batch();
         }
-        self.has_ended |= matches!(record.kind, Kind::Ended { .. });
+        self.has_op_ended |= matches!(record.kind, Kind::Ended { .. });
         self.batch.push(*record);
     }
 }
 
-impl Measured {
+impl RunMeasurements {
     fn outcomes(&mut self, action: Action) -> &mut Outcomes {
         match action {
             Action::Write { .. } => &mut self.writes,
@@ -608,9 +607,9 @@ impl Measured {
     fn clear(&mut self) {
         let mut took_us = std::mem::take(&mut self.took_us);
         took_us.iter_mut().flatten().for_each(Vec::clear);
-        *self = Measured {
+        *self = RunMeasurements {
             took_us,
-            ..Measured::default()
+            ..RunMeasurements::default()
         };
     }
 }

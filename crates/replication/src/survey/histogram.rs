@@ -1,11 +1,13 @@
-//! Counts values in buckets, whose width grows with the value: exact up to 255, then within 0.4 %.
+//! Histograms and quantiles with confidence intervals, for latencies and other values of a survey.
+//!
+//! The buckets are log-linear: their width grows with the value. They are exact up to 255, and then within 0.4 %.
 
 use serde::{Deserialize, Serialize};
 
 use super::proportion::{Estimate, Proportion, Z};
 
 /// How many bits of a value its bucket keeps, after the highest one.
-const BITS: u32 = 7;
+const PRECISION_BITS: u32 = 7;
 /// Enough buckets for the largest value that a run can have: 2^40 microseconds are more than 12 days.
 const BUCKETS: usize = bucket((1 << 40) - 1) + 1;
 
@@ -23,15 +25,15 @@ pub struct Histogram {
 
 /// The bucket of a value.
 pub(super) const fn bucket(value: u64) -> usize {
-    let shift = (u64::BITS - (value | 1).leading_zeros()).saturating_sub(BITS + 1);
-    ((shift as usize) << BITS) + (value >> shift) as usize
+    let shift = (u64::BITS - (value | 1).leading_zeros()).saturating_sub(PRECISION_BITS + 1);
+    ((shift as usize) << PRECISION_BITS) + (value >> shift) as usize
 }
 
 /// The value in the middle of a bucket.
-fn middle(bucket: usize) -> u64 {
-    let shift = (bucket >> BITS).saturating_sub(1);
-    let least = ((bucket - (shift << BITS)) as u64) << shift;
-    least + ((1 << shift) >> 1)
+fn midpoint(bucket: usize) -> u64 {
+    let shift = (bucket >> PRECISION_BITS).saturating_sub(1);
+    let start = ((bucket - (shift << PRECISION_BITS)) as u64) << shift;
+    start + ((1 << shift) >> 1)
 }
 
 impl Histogram {
@@ -56,14 +58,14 @@ impl Histogram {
         self.total = self.total.saturating_add(other.total);
     }
 
-    /// The values that are not in another histogram, which has only some of these.
-    fn without(mut self, some: &Histogram) -> Histogram {
-        for (count, less) in self.counts.iter_mut().zip(&some.counts) {
-            *count = count.saturating_sub(*less);
+    /// Subtracts a histogram that has a subset of these values.
+    fn without(mut self, subset: &Histogram) -> Histogram {
+        for (count, removed) in self.counts.iter_mut().zip(&subset.counts) {
+            *count = count.saturating_sub(*removed);
         }
-        let filled = self.counts.iter().rposition(|count| *count > 0);
-        self.counts.truncate(filled.map_or(0, |last| last + 1));
-        self.total = self.total.saturating_sub(some.total);
+        let last_filled = self.counts.iter().rposition(|count| *count > 0);
+        self.counts.truncate(last_filled.map_or(0, |last| last + 1));
+        self.total = self.total.saturating_sub(subset.total);
         self
     }
 
@@ -78,7 +80,7 @@ impl Histogram {
     }
 
     /// How many values do not exceed this one, which must be the middle of a bucket.
-    fn up_to(&self, value: u64) -> u64 {
+    fn count_up_to(&self, value: u64) -> u64 {
         let last = bucket(value).min(BUCKETS - 1);
         let counts = self.counts.iter().take(last + 1);
         counts.fold(0, |sum, count| sum.saturating_add(*count))
@@ -89,37 +91,37 @@ impl Histogram {
     pub fn quantile(&self, share: f64) -> Option<u64> {
         let rank = (share * self.total as f64) as u64;
         let rank = rank + u64::from((rank as f64) < share * self.total as f64);
-        self.ranked(rank)
+        self.value_at_rank(rank)
     }
 
-    /// The value at this place in the order of size, from 1.
-    fn ranked(&self, rank: u64) -> Option<u64> {
+    /// The `rank`-th smallest value, counted from 1.
+    fn value_at_rank(&self, rank: u64) -> Option<u64> {
         let rank = rank.clamp(1, self.total.max(1));
         let mut below = 0_u64;
         let found = self.counts.iter().position(|count| {
             below = below.saturating_add(*count);
             below >= rank
         });
-        found.map(middle)
+        found.map(midpoint)
     }
 
-    /// The quantile with its interval, if `independent` of the values are independent.
+    /// The quantile with its confidence interval. `effective_len` is the effective sample size: how many values count as independent.
     ///
     /// The number of values below the true quantile is binomial. The ends of the interval are the values whose ranks
     /// enclose 95 % of that distribution, by the expansion of Cornish and Fisher. If a rank lies beyond the sample, no
     /// value is known to bound the quantile there: the interval begins at 0, or has no upper end.
-    fn estimate(&self, share: f64, independent: f64) -> Option<Estimate> {
-        let middle = independent * share + (Z * Z - 1.0) / 6.0 * (1.0 - 2.0 * share) + 0.5;
-        let around = Z * (independent * share * (1.0 - share)).sqrt();
-        let (lowest, highest) = (middle - around, middle + around);
+    fn estimate(&self, share: f64, effective_len: f64) -> Option<Estimate> {
+        let center_rank = effective_len * share + (Z * Z - 1.0) / 6.0 * (1.0 - 2.0 * share) + 0.5;
+        let margin = Z * (effective_len * share * (1.0 - share)).sqrt();
+        let (low_rank, high_rank) = (center_rank - margin, center_rank + margin);
         let value = self.quantile(share)?;
-        let low = if lowest >= 1.0 {
-            self.ranked((lowest / independent * self.total as f64) as u64)?
+        let low = if low_rank >= 1.0 {
+            self.value_at_rank((low_rank / effective_len * self.total as f64) as u64)?
         } else {
             0
         };
-        let high = if highest <= independent {
-            self.quantile(highest / independent)?.max(value) as f64
+        let high = if high_rank <= effective_len {
+            self.quantile(high_rank / effective_len)?.max(value) as f64
         } else {
             f64::INFINITY
         };
@@ -191,24 +193,24 @@ impl PerRun {
     pub(crate) fn add_run(&mut self, seed: u64, value: u64) {
         self.values.add(value);
         self.some.add_run(seed, 1, u64::from(value > 0));
-        self.worsen((value > 0).then_some(Worst { value, seed }));
+        self.update_worst((value > 0).then_some(Worst { value, seed }));
     }
 
     /// Adds a run that ended while its value still grew.
     pub(crate) fn add_cut_off_run(&mut self, seed: u64, value: u64) {
         self.add_run(seed, value);
-        self.cut_off = least(self.cut_off, Some(value));
+        self.cut_off = min_of(self.cut_off, Some(value));
     }
 
     /// Adds the runs of another survey.
     pub(crate) fn merge(&mut self, other: &PerRun) {
-        self.cut_off = least(self.cut_off, other.cut_off);
+        self.cut_off = min_of(self.cut_off, other.cut_off);
         self.values.merge(&other.values);
         self.some.merge(&other.some);
-        self.worsen(other.worst);
+        self.update_worst(other.worst);
     }
 
-    fn worsen(&mut self, other: Option<Worst>) {
+    fn update_worst(&mut self, other: Option<Worst>) {
         let rank = |worst: &Worst| (worst.value, u64::MAX - worst.seed);
         self.worst = self.worst.into_iter().chain(other).max_by_key(rank);
     }
@@ -220,12 +222,10 @@ impl PerRun {
 
     /// The median of the runs with a value above 0.
     pub fn typical(&self) -> Option<u64> {
-        let (all, some) = (self.values.len(), self.some.hits.min(self.values.len()));
-        let zeros = (all - some) as f64;
-        let typical = (some > 0).then(|| {
-            self.values
-                .quantile((zeros + some as f64 / 2.0) / all as f64)
-        })?;
+        let all = self.values.len();
+        let positive = self.some.hits.min(all);
+        let rank = (all - positive) as f64 + positive as f64 / 2.0;
+        let typical = (positive > 0).then(|| self.values.quantile(rank / all as f64))?;
         // The result is the middle of its bucket, which may be above the largest value.
         typical.map(|typical| self.worst.map_or(typical, |worst| worst.value.min(typical)))
     }
@@ -239,8 +239,8 @@ impl PerRun {
 }
 
 /// The smaller value, or the only one.
-fn least(one: Option<u64>, other: Option<u64>) -> Option<u64> {
-    one.into_iter().chain(other).min()
+fn min_of(a: Option<u64>, b: Option<u64>) -> Option<u64> {
+    a.into_iter().chain(b).min()
 }
 
 /// How many groups the runs are divided into, by seed.
@@ -286,11 +286,11 @@ impl Latencies {
         self.groups.iter().all(Histogram::is_empty)
     }
 
-    /// The operations that are not among `some` of these.
-    pub(super) fn without(&self, some: &Latencies) -> Latencies {
-        let groups = self.groups.iter().cloned().zip(&some.groups);
+    /// Subtracts a subset of these operations.
+    pub(super) fn without(&self, subset: &Latencies) -> Latencies {
+        let groups = self.groups.iter().cloned().zip(&subset.groups);
         Latencies {
-            groups: groups.map(|(all, some)| all.without(some)).collect(),
+            groups: groups.map(|(all, subset)| all.without(subset)).collect(),
         }
     }
 
@@ -305,28 +305,28 @@ impl Latencies {
     /// if there are no operations.
     pub fn quantile(&self, share: f64) -> Option<Estimate> {
         let all = self.all();
-        let mut independent = self.independent_at(all.quantile(share)?, &all);
+        let mut effective_len = self.effective_len_at(all.quantile(share)?, &all);
         // One slow run can fill the whole tail. How many of its operations are alike shows only further down.
         for _ in 0..WIDENINGS {
-            let low = all.estimate(share, independent)?.low as u64;
+            let low = all.estimate(share, effective_len)?.low as u64;
             if low > 0 {
-                independent = independent.min(self.independent_at(low, &all));
+                effective_len = effective_len.min(self.effective_len_at(low, &all));
             }
         }
-        all.estimate(share, independent)
+        all.estimate(share, effective_len)
     }
 
-    /// How many independent operations would tell equally well which share takes no longer than this.
-    fn independent_at(&self, us: u64, all: &Histogram) -> f64 {
+    /// The effective sample size for the share of operations that take at most `us`.
+    fn effective_len_at(&self, us: u64, all: &Histogram) -> f64 {
         // At the longest time, such as a timeout, the groups differ only below it.
-        let us = if all.up_to(us) == all.len() {
+        let us = if all.count_up_to(us) == all.len() {
             us - us.div_ceil(100)
         } else {
             us
         };
         let mut no_longer = Proportion::default();
         for (number, group) in self.groups.iter().enumerate() {
-            no_longer.add_run(number as u64, group.len(), group.up_to(us));
+            no_longer.add_run(number as u64, group.len(), group.count_up_to(us));
         }
         // If all operations take equally long, there is no difference between groups to measure.
         if no_longer.hits == 0 && no_longer.runs > 1 {

@@ -1,5 +1,4 @@
-//! How often does something happen? A survey runs one scenario under many seeds, and keeps sums and
-//! histograms.
+//! Monte Carlo statistics: a survey runs one scenario under many seeds, and keeps sums and histograms.
 //!
 //! A [`Survey`] contains only integers, which can be added in any order. So its content does not depend on
 //! the number of threads, shards and merges, and is the same natively and in wasm. Estimates and their
@@ -145,7 +144,7 @@ pub struct Survey {
     pub seeds: SeedSet,
     /// How the runs ended.
     pub ended: Ends,
-    /// Without latencies, which would tell: in how many runs something failed.
+    /// In how many runs a fault happened. Counted only without latencies, because those show it too.
     #[serde(default, skip_serializing_if = "is_zero")]
     runs_with_faults: u64,
     /// How writes ended.
@@ -161,13 +160,13 @@ pub struct Survey {
     pub write_latency: Latencies,
     /// The time from the beginning of a read to its answer.
     pub read_latency: Latencies,
-    /// Of these writes, the ones that ended after the first [fault](Survey::has_faults) of their run.
+    /// The latencies of the writes that ended after the first [fault](Survey::has_faults) of their run.
     #[serde(default, skip_serializing_if = "Latencies::is_empty")]
     pub write_latency_after_fault: Latencies,
-    /// Of these reads, the ones that ended after the first fault of their run.
+    /// The latencies of the reads that ended after the first fault of their run.
     #[serde(default, skip_serializing_if = "Latencies::is_empty")]
     pub read_latency_after_fault: Latencies,
-    /// The same latencies by the client's region. Empty if all clients are in one region.
+    /// The latencies by the client's region. Empty if all clients are in one region.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub regions: Vec<RegionLatency>,
     /// The writes that were refused or got no answer, among all writes. It has the same numbers as `writes`, but by run.
@@ -193,20 +192,20 @@ pub struct Survey {
     /// The reads that missed the reader's own latest acknowledged write to the key, by the time since that
     /// write.
     pub own_reads: Staleness,
-    /// The same about reads until the first fault of their run. Empty if the scenario has no script.
+    /// The counts of stale reads until the first fault of their run. Empty if the scenario has no script.
     #[serde(default, skip_serializing_if = "StaleCounts::is_empty")]
     before_fault: StaleCounts,
-    /// The same about reads after that.
+    /// The counts of stale reads after the first fault of their run.
     #[serde(default, skip_serializing_if = "StaleCounts::is_empty")]
     after_fault: StaleCounts,
-    /// Among the acknowledged writes: those that were dropped for a conflicting one without a word. They are not among the lost
+    /// Among the acknowledged writes: those that were dropped silently for a conflicting one. They are not among the lost
     /// writes.
     #[serde(default)]
     pub dropped: Proportion,
-    /// The same until the first fault of each run. After a crash, fewer leaders may be left to conflict.
+    /// As `dropped`, until the first fault of each run. After a crash, fewer leaders may be left to conflict.
     #[serde(default)]
     pub usually_dropped: Proportion,
-    /// By run: how many acknowledged writes were lost. With many leaders, this includes those that only regions have whose
+    /// By run: how many acknowledged writes were lost. With many leaders, this includes those that exist only in regions whose
     /// leader was down when the run ended.
     pub lost_writes: PerRun,
     /// Among the runs that lost a write: those in which such a write can come back with a region's leader.
@@ -237,24 +236,23 @@ pub struct Survey {
 pub struct Outcomes {
     /// Acknowledged, or answered.
     pub ok: u64,
-    /// They certainly had no effect. This includes those that clients left out while they waited.
+    /// Refused, so certainly without effect. This includes those that clients left out while they waited.
     pub refused: u64,
     /// No answer in time.
     pub unknown: u64,
     /// Still open at the end of the run.
     pub pending: u64,
-    /// Of these: the ones that the end of the run cut off before they had waited for long.
+    /// The pending operations that the end of the run cut off before they had waited for long.
     #[serde(default)]
     pub cut_off: u64,
-    /// Clients that wait for one answer don't ask for others meanwhile. How many of those would have been answered.
+    /// How many operations that clients omitted while they waited for an answer would have been answered.
     #[serde(default, skip_serializing_if = "is_zero")]
     pub absent_ok: u64,
-    /// How many of those would have got no answer in time.
+    /// How many omitted operations would have got no answer in time.
     #[serde(default, skip_serializing_if = "is_zero")]
     pub absent_unknown: u64,
 }
 
-/// For counts that are seldom there.
 fn is_zero(count: &u64) -> bool {
     *count == 0
 }
@@ -299,9 +297,9 @@ impl Ends {
 /// Why two surveys can't be merged.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum MergeError {
-    /// They are about different scenarios, or different versions of the simulation.
+    /// The surveys are about different scenarios, or different versions of the simulation.
     Scenario,
-    /// They did not measure the same.
+    /// The surveys did not measure the same things.
     Asked,
     /// Both contain this seed.
     Seed(u64),
@@ -365,12 +363,7 @@ impl Survey {
             outage_us: PerRun::default(),
             longest_outage_us: PerRun::default(),
             unended_outages: Proportion::default(),
-            promises: asked
-                .promises
-                .iter()
-                .copied()
-                .map(PromiseStats::new)
-                .collect(),
+            promises: Vec::from_iter(asked.promises.iter().copied().map(PromiseStats::new)),
             asked,
         }
     }
@@ -384,10 +377,10 @@ impl Survey {
         if self.scenario != other.scenario {
             return Err(MergeError::Scenario);
         }
-        let promises = |survey: &Survey| -> Vec<Promise> {
+        let promises_of = |survey: &Survey| -> Vec<Promise> {
             survey.promises.iter().map(|stats| stats.promise).collect()
         };
-        if self.asked != other.asked || promises(self) != promises(other) {
+        if self.asked != other.asked || promises_of(self) != promises_of(other) {
             return Err(MergeError::Asked);
         }
         if let Some(seed) = self.seeds.common(&other.seeds) {
@@ -462,32 +455,33 @@ impl Survey {
         self.usual_rate.merge(run.usual_rate);
         self.reads.merge(run.reads);
         if self.asked.latencies {
-            for (place, took) in run.took_us.iter().enumerate() {
-                let [writes, reads, writes_after, reads_after] = took;
+            for (region_index, latencies) in run.took_us.iter().enumerate() {
+                let [writes, reads, writes_after, reads_after] = latencies;
                 self.write_latency.add_run(seed, writes);
                 self.write_latency.add_run(seed, writes_after);
                 self.write_latency_after_fault.add_run(seed, writes_after);
                 self.read_latency.add_run(seed, reads);
                 self.read_latency.add_run(seed, reads_after);
                 self.read_latency_after_fault.add_run(seed, reads_after);
-                if let Some(region) = self.regions.get_mut(place) {
-                    region.add_run(seed, took);
+                if let Some(region) = self.regions.get_mut(region_index) {
+                    region.add_run(seed, latencies);
                 }
             }
         } else {
             self.runs_with_faults += u64::from(run.before_fault.is_some());
         }
-        for (failed, of) in [
+        for (failed, outcomes) in [
             (&mut self.failed_writes, run.writes),
             (&mut self.failed_reads, run.reads),
         ] {
-            failed.add_run(seed, of.all(), of.refused.saturating_add(of.unanswered()));
+            let failures = outcomes.refused.saturating_add(outcomes.unanswered());
+            failed.add_run(seed, outcomes.all(), failures);
         }
         self.add_values(seed, &gauge.values);
         if self.asked.losses {
             self.lost_writes.add_run(seed, run.lost_writes);
-            let (lost, away) = (run.lost_writes > 0, run.writes_away > 0);
-            self.may_return.add_run(seed, lost.into(), away.into());
+            let (lost, stranded) = (run.lost_writes > 0, run.stranded_writes > 0);
+            self.may_return.add_run(seed, lost.into(), stranded.into());
             self.lost_us.add_run(seed, run.lost_us);
         }
         if self.asked.outages {

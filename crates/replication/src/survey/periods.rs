@@ -1,7 +1,7 @@
-//! What reads returned before something failed, and after that.
+//! Counts stale reads separately for the periods before and after a run's first fault.
 //!
-//! After a crash, a system is another one: it has fewer replicas, or no leader. A share of all reads mixes the two, and
-//! depends on how long the runs go on. So it is true of neither.
+//! After a crash, a system behaves differently: it has fewer replicas, or no leader. A share of all reads mixes the two periods,
+//! and depends on how long the runs go on. So it describes neither.
 
 use serde::{Deserialize, Serialize};
 
@@ -11,11 +11,11 @@ use super::{BUDGETS_US, Proportion, Staleness, Survey};
 /// A part of each run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Period {
-    /// All of it.
+    /// The whole run.
     Whole,
-    /// Until its first fault. If nothing fails, all of it.
+    /// The time until the first fault, or the whole run if nothing fails.
     Usual,
-    /// After its first fault.
+    /// The time after the first fault.
     AfterFault,
 }
 
@@ -45,7 +45,7 @@ pub(super) struct StaleCounts {
     own_reads: Staleness,
 }
 
-/// The counts of a period, to add to them. Those of whole runs are fields of the survey itself, as in its first JSON.
+/// Mutable access to the counts of a period. Those of whole runs are fields of [`Survey`] itself, which keeps its JSON format.
 struct StaleCountsMut<'a> {
     stale: &'a mut Proportion,
     missed_own: &'a mut Proportion,
@@ -63,21 +63,22 @@ pub(super) struct Tally {
 
 /// One value that was read.
 #[derive(Clone, Copy, Debug, Default)]
-pub(super) struct Value {
+pub(super) struct ValueRead {
     /// How long after the newest acknowledged write the read began, and whether it missed that write.
     pub any: Option<(u64, bool)>,
-    /// The same for the reader's own write.
+    /// As `any`, for the reader's own latest write.
     pub own: Option<(u64, bool)>,
     /// For how long the oldest write that it misses had been acknowledged.
     pub age_us: u64,
     /// For how long the first write of the run had been acknowledged. No value can be older.
-    pub most_age_us: u64,
+    pub max_age_us: u64,
+    /// Whether the read began during an outage.
     pub in_outage: bool,
 }
 
 /// The values that were read in a period of one run.
 #[derive(Debug, Default)]
-pub(super) struct Values {
+pub(super) struct RunStaleness {
     stale: Tally,
     missed_own: Tally,
     old: [Tally; BUDGETS_US.len()],
@@ -106,7 +107,7 @@ impl Survey {
         !self.after_fault.is_empty()
     }
 
-    /// The period to tell of if there is room for only one: the usual one, unless nobody read a write in it.
+    /// The period to report if only one is shown: the usual one, unless no read followed an acknowledged write in it.
     pub fn main_period(&self) -> Period {
         if self.reads_after_faults() && self.before_fault.any_reads == Staleness::default() {
             Period::AfterFault
@@ -116,17 +117,16 @@ impl Survey {
     }
 
     /// Adds the values of a run, in the order of [`Period`].
-    pub(super) fn add_values(&mut self, seed: u64, run: &[Values; 3]) {
+    pub(super) fn add_values(&mut self, seed: u64, run: &[RunStaleness; 3]) {
         let periods = self.counts_mut().into_iter().zip(run);
         for (counts, run) in periods.filter(|(_, run)| run.stale.tests > 0) {
-            let add = |(share, tally): (&mut Proportion, Tally)| {
-                share.add_run(seed, tally.tests, tally.hits)
-            };
-            [counts.stale, counts.missed_own]
-                .into_iter()
-                .zip([run.stale, run.missed_own])
-                .for_each(add);
-            counts.old.iter_mut().zip(run.old).for_each(add);
+            let add =
+                |share: &mut Proportion, tally: Tally| share.add_run(seed, tally.tests, tally.hits);
+            add(counts.stale, run.stale);
+            add(counts.missed_own, run.missed_own);
+            for (share, tally) in counts.old.iter_mut().zip(run.old) {
+                add(share, tally);
+            }
             counts.any_reads.add_run(seed, &run.any);
             counts.own_reads.add_run(seed, &run.own);
         }
@@ -140,19 +140,13 @@ impl Survey {
             other.after_fault.stale_reads(),
         ];
         for (counts, other) in self.counts_mut().into_iter().zip(others) {
-            let shares = [other.stale, other.missed_own].into_iter().chain(other.old);
-            let own = [counts.stale, counts.missed_own]
-                .into_iter()
-                .chain(counts.old);
-            for (share, other) in own.zip(shares) {
+            counts.stale.merge(other.stale);
+            counts.missed_own.merge(other.missed_own);
+            for (share, other) in counts.old.iter_mut().zip(other.old) {
                 share.merge(other);
             }
-            for (curve, other) in [counts.any_reads, counts.own_reads]
-                .into_iter()
-                .zip([other.any_reads, other.own_reads])
-            {
-                curve.merge(other);
-            }
+            counts.any_reads.merge(other.any_reads);
+            counts.own_reads.merge(other.own_reads);
         }
     }
 
@@ -199,9 +193,8 @@ impl StaleCounts {
     }
 }
 
-impl Values {
-    /// Adds a value.
-    pub fn add(&mut self, value: Value) {
+impl RunStaleness {
+    pub fn add(&mut self, value: ValueRead) {
         let count = |tally: &mut Tally, is_hit: bool| {
             tally.tests += 1;
             tally.hits += u64::from(is_hit);
@@ -216,7 +209,7 @@ impl Values {
         }
         for (old, budget_us) in self.old.iter_mut().zip(BUDGETS_US) {
             // Otherwise short runs would seem to have fewer old values.
-            if value.most_age_us > budget_us {
+            if value.max_age_us > budget_us {
                 count(old, value.age_us > budget_us);
             }
         }

@@ -1,4 +1,4 @@
-//! What a scenario says about the results of its runs before any of them is made.
+//! Static properties of a scenario that a survey saves with its results, for its warnings and assumptions.
 //!
 //! A figure can be right and still mislead: no read misses the writes of others if nobody reads what others write.
 
@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 use text::language::in_english;
 
 use super::WarmUp;
-use super::regions::with_clients;
+use super::regions::regions_with_clients;
 use crate::primitives::delay::Delay;
 use crate::primitives::ids::{KeyId, KeySet, NodeId, Place, RegionId};
 use crate::scenario::{
@@ -24,18 +24,17 @@ pub struct Premises {
     pub too_late: Option<String>,
     /// How many clients there are.
     pub clients: usize,
-    /// In how many regions they are.
+    /// How many regions have clients.
     pub client_regions: usize,
     /// Whose writes clients read.
     pub reads: Reach,
     /// With many leaders or none: whose writes can conflict with those of a client, because both write the same key.
     pub conflicts: Reach,
-    /// Lag budget: how often clients ask for the lag of replicas, and how often these hear of new writes, in
-    /// microseconds.
+    /// With reads under a lag budget: the interval of the lag reports to clients, and that of heartbeats, in microseconds.
     pub reports_us: Option<[u64; 2]>,
-    /// One leader: after how much silence it is replaced, and how often it breaks that silence, in microseconds.
+    /// With one leader: the failure timeout and the heartbeat interval, in microseconds.
     pub silence_us: Option<[u64; 2]>,
-    /// One leader, and a script that crashes replicas: how long runs go on after the last failover, in microseconds, if
+    /// With one leader, and a script that crashes replicas: how long runs go on after the last failover, in microseconds, if
     /// that is too short to show what it breaks. 0 if they end before it.
     pub rest_us: Option<u64>,
     /// With leaders: the median replication lag, in microseconds.
@@ -44,24 +43,25 @@ pub struct Premises {
     pub copy_us: Option<[u64; 2]>,
     /// Whether the scenario itself sets a replication lag.
     pub sets_lag: bool,
-    /// Whether it does not say where the lag is, although that decides what a crash loses. Then half of it counts as not
-    /// sent yet.
+    /// Whether the scenario does not say where the lag arises, although that decides what a crash loses. Then half of the lag
+    /// counts as passing before the leader sends a write.
     pub halves_lag: bool,
-    /// Whether "done" waits for a follower, but not for the usual lag, because the scenario does not say where that is.
+    /// Whether an acknowledgement waits for a follower, but not for the usual lag, because the scenario does not say where
+    /// that arises.
     pub skips_lag: bool,
-    /// Whether "done" waits for some followers, but a failover may promote one of the others.
+    /// Whether an acknowledgement waits for some followers, but a failover may promote one of the others.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub may_promote_others: bool,
     /// Whether a follower can show a write before its leader, and a session token does not notice that.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub leader_shows_later: bool,
-    /// With leaders: how high the lag rises now and then, and how often, in microseconds.
+    /// With leaders: the height of lag spikes and the interval between them, in microseconds.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub spikes_us: Option<[u64; 2]>,
-    /// Lag budget: how long clients need at the beginning of a run to notice such a rise.
+    /// With reads under a lag budget: how long clients need at the beginning of a run to notice a lag spike.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub settling: Option<WarmUp>,
-    /// Whether it rises for all followers at once.
+    /// Whether a lag spike hits all followers at once.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub spikes_together: bool,
     /// With leaders in several regions: the replication lag to the replica that is farthest from the first region, in
@@ -89,7 +89,7 @@ pub struct Premises {
     /// Whether the scenario does not say how often the lag rises.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub guesses_spikes: bool,
-    /// If "done" waits for the first standbys of a list, and there are several regions: those standbys, with their regions.
+    /// If an acknowledgement waits for the first standbys of a list, and there are several regions: their names and regions.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub waits_for: Option<String>,
     /// Without a leader, if a write waits for a quorum of its own region: how many copies the region with the fewest has.
@@ -100,33 +100,32 @@ pub struct Premises {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Reach {
-    /// Those of clients in every region.
+    /// The writes of clients in every region.
     #[default]
     Any,
-    /// Those of others, but none from another region.
+    /// The writes of other clients, but none from another region.
     OwnRegion,
-    /// Only their own.
+    /// Only the client's own writes.
     Own,
 }
 
 impl Premises {
-    /// The facts about this scenario.
     pub(super) fn of(scenario: &Scenario) -> Self {
         let settings = &scenario.settings;
         let network = &settings.network;
         let has_leaders = scenario.structure.kind != ProtocolKind::Leaderless;
         let has_one_leader = scenario.structure.kind == ProtocolKind::SingleLeader;
-        let both = |one, other| Some([median_us(one)?, median_us(other)?]);
-        let keys = keys(scenario);
-        let conflicts = reach(scenario, &keys, |(_, written)| written);
-        let mut written_keys = KeySet::default();
-        let written = keys.iter().flat_map(|(_, written)| written.iter());
-        written.for_each(|key| written_keys.insert(key));
+        let lag_us = median_us(&network.replication);
+        let copy_us = || Some([median_us(&network.w)?, median_us(&network.a)?]);
+        let is_written = |pointer| scenario.document.pointer(pointer).is_some();
+        let keys = keys_by_client(scenario);
+        let conflicts = reach(scenario, &keys, |keys| keys.written);
+        let written_keys = KeySet::from_iter(keys.iter().flat_map(|keys| keys.written.iter()));
         Premises {
             too_late: in_english(|| too_late(scenario)).map(|warning| warning.message),
             clients: scenario.clients.len(),
-            client_regions: with_clients(scenario).len(),
-            reads: reach(scenario, &keys, |(read, _)| read),
+            client_regions: regions_with_clients(scenario).len(),
+            reads: reach(scenario, &keys, |keys| keys.read),
             conflicts: match scenario.structure.kind {
                 ProtocolKind::SingleLeader => Reach::Any,
                 // Only a leader puts the writes of its region in order.
@@ -140,12 +139,9 @@ impl Premises {
             silence_us: has_one_leader
                 .then_some([settings.failure_timeout_us, settings.heartbeat_us]),
             rest_us: rest_us(scenario),
-            lag_us: median_us(&network.replication).filter(|_| has_leaders),
-            copy_us: both(&network.w, &network.a).filter(|_| !has_leaders),
-            sets_lag: scenario
-                .document
-                .pointer("/network/replication_lag_ms")
-                .is_some(),
+            lag_us: if has_leaders { lag_us } else { None },
+            copy_us: if has_leaders { None } else { copy_us() },
+            sets_lag: is_written("/network/replication_lag_ms"),
             halves_lag: halves_lag(scenario),
             skips_lag: skips_lag(scenario),
             may_promote_others: has_one_leader
@@ -161,7 +157,7 @@ impl Premises {
             spikes_us: spikes_us(scenario),
             settling: spikes_us(scenario).and_then(|[to_us, _]| WarmUp::of(scenario, to_us)),
             spikes_together: network.lag.spikes.is_some_and(|spikes| spikes.together),
-            far_lag_us: far_lag_us(scenario).filter(|_| has_leaders),
+            far_lag_us: has_leaders.then(|| far_lag_us(scenario)).flatten(),
             written_keys: written_keys.iter().count(),
             shares_keys: scenario.structure.kind == ProtocolKind::MultiLeader
                 && conflicts != Reach::Own,
@@ -169,15 +165,11 @@ impl Premises {
             writes_per_1000_s: writes_per_1000_s(scenario),
             patience_us: Some(settings.client_timeout_us),
             may_lose_us: network.lag.spikes.and_then(|spikes| {
-                let can_lose =
-                    scenario.structure.kind == ProtocolKind::SingleLeader && !waits(scenario);
+                let can_lose = has_one_leader && !ack_waits_for_followers(scenario);
                 (can_lose && spikes.unsent_us > 0).then_some(spikes.unsent_us)
             }),
             guesses_spikes: spikes_us(scenario).is_some()
-                && scenario
-                    .document
-                    .pointer("/network/lag_spikes/every_ms")
-                    .is_none(),
+                && !is_written("/network/lag_spikes/every_ms"),
             waits_for: in_english(|| waits_for(scenario)),
             local_copies: local_copies(scenario),
         }
@@ -196,18 +188,18 @@ pub(super) fn assumes_jitter(scenario: &Scenario) -> bool {
 /// that.
 fn halves_lag(scenario: &Scenario) -> bool {
     scenario.structure.kind == ProtocolKind::SingleLeader
-        && !waits(scenario)
+        && !ack_waits_for_followers(scenario)
         && !scenario.settings.network.lag.is_known
 }
 
 /// Whether a write is only acknowledged once followers have it, so that a crash of the leader does not lose it.
-fn waits(scenario: &Scenario) -> bool {
+fn ack_waits_for_followers(scenario: &Scenario) -> bool {
     !matches!(scenario.settings.ack, Ack::Async | Ack::Standbys { .. })
 }
 
 fn spikes_us(scenario: &Scenario) -> Option<[u64; 2]> {
-    let pointer = |name: &str| format!("/network/lag_spikes/{name}");
-    let to_ms = scenario.document.pointer(&pointer("to_ms"))?.as_f64()?;
+    let to_ms = scenario.document.pointer("/network/lag_spikes/to_ms");
+    let to_ms = to_ms?.as_f64()?;
     let every_us = scenario.settings.network.lag.spikes?.spells.every_us;
     let has_leaders = scenario.structure.kind != ProtocolKind::Leaderless;
     has_leaders.then_some([(to_ms * 1000.0) as u64, every_us])
@@ -227,7 +219,7 @@ fn local_copies(scenario: &Scenario) -> Option<usize> {
             here.count()
         })
     });
-    copies.min().filter(|_| is_local)
+    is_local.then(|| copies.min())?
 }
 
 fn writes_per_1000_s(scenario: &Scenario) -> Option<u64> {
@@ -240,19 +232,16 @@ fn writes_per_1000_s(scenario: &Scenario) -> Option<u64> {
 }
 
 fn writes_often(scenario: &Scenario) -> bool {
-    let rates = scenario
-        .settings
-        .rates
-        .iter()
-        .map(|rates| rates.writes_per_s);
+    let rates = scenario.settings.rates.iter();
+    let rates = rates.map(|rates| rates.writes_per_s);
     let rates = rates.filter(|writes_per_s| *writes_per_s > 0.0);
-    rates.reduce(f64::min).is_some_and(|least| least > 1.0)
+    rates.reduce(f64::min).is_some_and(|min| min > 1.0)
 }
 
 fn waits_for(scenario: &Scenario) -> Option<String> {
     let (structure, names) = (&scenario.structure, &scenario.names);
     // Several partitions may have different leaders.
-    if structure.partitions > 1 {
+    if structure.partitions > 1 || structure.regions < 2 {
         return None;
     }
     let Ack::Standbys {
@@ -273,13 +262,9 @@ fn waits_for(scenario: &Scenario) -> Option<String> {
             names.regions.get(usize::from(region.0))?
         ))
     });
-    let named: Option<Vec<String>> = named.collect();
-    named
-        .filter(|_| structure.regions > 1)
-        .map(|named| named.join(", "))
+    Some(named.collect::<Option<Vec<String>>>()?.join(", "))
 }
 
-/// Whether "done" waits for a follower, but not for the usual replication lag.
 fn skips_lag(scenario: &Scenario) -> bool {
     let settings = &scenario.settings;
     let network = &settings.network;
@@ -325,11 +310,17 @@ fn rest_us(scenario: &Scenario) -> Option<u64> {
     (has_failover && is_busy && rest_us < scenario.limits.time.0 / 10).then_some(rest_us)
 }
 
-/// The keys that each client reads, and those that it writes.
-fn keys(scenario: &Scenario) -> Vec<(KeySet, KeySet)> {
-    let mut keys = vec![(KeySet::default(), KeySet::default()); scenario.clients.len()];
-    let mut take = |client: usize, act: &Act| {
-        let (read, written) = &mut keys[client];
+/// The keys that a client reads, and those that it writes.
+#[derive(Clone, Default)]
+struct ClientKeys {
+    read: KeySet,
+    written: KeySet,
+}
+
+fn keys_by_client(scenario: &Scenario) -> Vec<ClientKeys> {
+    let mut keys = vec![ClientKeys::default(); scenario.clients.len()];
+    let mut add = |client: usize, act: &Act| {
+        let ClientKeys { read, written } = &mut keys[client];
         match act.deed {
             ClientOperation::Write(key, _) => written.insert(key),
             ClientOperation::Read(keys) => keys.iter().for_each(|key| read.insert(key)),
@@ -337,13 +328,13 @@ fn keys(scenario: &Scenario) -> Vec<(KeySet, KeySet)> {
     };
     for (client, plan) in scenario.clients.iter().enumerate() {
         if let Does::Steps(steps) = &plan.does {
-            steps.iter().for_each(|step| take(client, &step.act));
+            steps.iter().for_each(|step| add(client, &step.act));
         }
     }
     let mut rates = vec![&scenario.settings.rates];
     for entry in &scenario.script {
         match &entry.does {
-            Intervention::Do { client, act } => take(usize::from(client.0), act),
+            Intervention::Do { client, act } => add(usize::from(client.0), act),
             Intervention::Set(settings) => rates.push(&settings.rates),
             _ => {}
         }
@@ -352,7 +343,7 @@ fn keys(scenario: &Scenario) -> Vec<(KeySet, KeySet)> {
         let Does::Random { keys: listed, .. } = &plan.does else {
             continue;
         };
-        let (read, written) = &mut keys[client];
+        let ClientKeys { read, written } = &mut keys[client];
         for rates in rates.iter().filter_map(|rates| rates.get(client)) {
             for key in listed.iter().copied() {
                 if rates.reads_per_s > 0.0 {
@@ -367,17 +358,13 @@ fn keys(scenario: &Scenario) -> Vec<(KeySet, KeySet)> {
     keys
 }
 
-/// Compares some keys of each client with those that the others write.
-fn reach(
-    scenario: &Scenario,
-    keys: &[(KeySet, KeySet)],
-    of: fn(&(KeySet, KeySet)) -> &KeySet,
-) -> Reach {
+/// Compares the keys that `select` picks from each client with those that the other clients write.
+fn reach(scenario: &Scenario, keys: &[ClientKeys], select: fn(&ClientKeys) -> KeySet) -> Reach {
     let region = |client: usize| scenario.structure.region_by_client[client];
     let mut reach = Reach::Own;
-    for (client, own) in keys.iter().enumerate() {
-        for (writer, (_, written)) in keys.iter().enumerate() {
-            if client != writer && of(own).iter().any(|key| written.contains(key)) {
+    for (client, selected) in keys.iter().map(select).enumerate() {
+        for (writer, ClientKeys { written, .. }) in keys.iter().enumerate() {
+            if client != writer && selected.iter().any(|key| written.contains(key)) {
                 if region(client) != region(writer) || scenario.structure.regions < 2 {
                     return Reach::Any;
                 }

@@ -1,4 +1,4 @@
-//! How many tests had a certain result, counted over runs, and how certain that share is.
+//! A proportion of hits among tests, such as stale reads among all reads, with its 95 % confidence interval.
 //!
 //! Events within one run are not independent: if a link is slow, all reads of that run may be stale. Runs are
 //! independent, because each has its own seed. So the statistics use the run as their unit:
@@ -121,41 +121,41 @@ impl Proportion {
             return 1.0;
         }
         // The sum over runs of the squared difference between a run's hits and its expected hits.
-        let scatter =
+        let squared_residuals =
             hits as f64 - 2.0 * share * tests_by_hits as f64 + share * share * tests as f64;
-        let variance = scatter.max(0.0) / all / all * runs / (runs - 1.0);
+        let variance = squared_residuals.max(0.0) / all / all * runs / (runs - 1.0);
         let independent = if self.hits == 0 || self.hits >= self.tests {
             runs
         } else {
             (share * (1.0 - share) / variance).min(all)
         };
-        let student = Z / student(runs - 1.0);
-        (independent * student * student).max(1.0)
+        let correction = Z / student_t(runs - 1.0);
+        (independent * correction * correction).max(1.0)
     }
 }
 
 /// Wilson's interval for a share of this many independent tests.
 pub(super) fn wilson(share: f64, tests: f64) -> (f64, f64) {
     let z2 = Z * Z;
-    let middle = share + z2 / (2.0 * tests);
-    let around = Z * (share * (1.0 - share) / tests + z2 / (4.0 * tests * tests)).sqrt();
-    let whole = 1.0 + z2 / tests;
+    let center = share + z2 / (2.0 * tests);
+    let margin = Z * (share * (1.0 - share) / tests + z2 / (4.0 * tests * tests)).sqrt();
+    let denominator = 1.0 + z2 / tests;
     let low = if share <= 0.0 {
         0.0
     } else {
-        (middle - around) / whole
+        (center - margin) / denominator
     };
     let high = if share >= 1.0 {
         1.0
     } else {
-        (middle + around) / whole
+        (center + margin) / denominator
     };
     (low.max(0.0), high.min(1.0))
 }
 
 /// Student's t, which replaces [`Z`]. It is exact for one and two degrees of freedom. Above that it is the
 /// expansion of Fisher and Cornish, which is within 1 %.
-fn student(freedom: f64) -> f64 {
+fn student_t(freedom: f64) -> f64 {
     if freedom < 1.5 {
         return 12.706;
     }
@@ -190,13 +190,13 @@ impl Examples {
             return;
         }
         let before = self.seeds().iter().take_while(|other| **other < seed);
-        let place = before.count();
-        if self.seeds().get(place) == Some(&seed) {
+        let index = before.count();
+        if self.seeds().get(index) == Some(&seed) {
             return;
         }
         let end = (count + 1).min(EXAMPLES);
-        self.seeds.copy_within(place..end - 1, place + 1);
-        self.seeds[place] = seed;
+        self.seeds.copy_within(index..end - 1, index + 1);
+        self.seeds[index] = seed;
         self.count = end as u8;
     }
 
@@ -216,7 +216,7 @@ impl TryFrom<Vec<u64>> for Examples {
     type Error = String;
 
     fn try_from(seeds: Vec<u64>) -> Result<Self, String> {
-        if seeds.len() > EXAMPLES || !seeds.is_sorted_by(|one, other| one < other) {
+        if seeds.len() > EXAMPLES || !seeds.is_sorted_by(|a, b| a < b) {
             return Err(format!("seeds: at most {EXAMPLES}, in order"));
         }
         let mut examples = Examples::default();

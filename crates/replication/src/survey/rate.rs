@@ -1,4 +1,4 @@
-//! How often clients really write.
+//! The write rate that clients achieve, compared with the rate that the scenario plans.
 //!
 //! A client waits for each answer before it asks again. If answers take long, it writes less often than its scenario plans.
 //! Then a crash loses fewer writes, too.
@@ -8,8 +8,8 @@ use serde::{Deserialize, Serialize};
 use super::Survey;
 
 /// If clients make less than this share of the planned writes, they are too slow.
-const ENOUGH: f64 = 0.85;
-/// With fewer planned writes than this in all runs, that may be chance.
+const ACHIEVED_SHARE_MIN: f64 = 0.85;
+/// With fewer planned writes than this in all runs, a shortfall may be chance.
 const PLANNED_MIN: f64 = 500.0;
 
 /// The acknowledged writes until the first fault of each run, and that time.
@@ -35,10 +35,12 @@ impl Survey {
     pub fn slowed_writes_per_s(&self) -> Option<f64> {
         let seconds = self.usual_rate.us as f64 / 1e6;
         let planned = self.premises.writes_per_1000_s? as f64 / 1e3 * seconds;
-        let made = self.usual_rate.writes as f64;
-        let per_s = made / seconds;
-        let round = if per_s < 10.0 { 10.0 } else { 1.0 };
-        (planned >= PLANNED_MIN && made < ENOUGH * planned).then(|| (per_s * round).round() / round)
+        let achieved = self.usual_rate.writes as f64;
+        let per_s = achieved / seconds;
+        // Rates below 10 keep one decimal.
+        let scale = if per_s < 10.0 { 10.0 } else { 1.0 };
+        let is_slowed = planned >= PLANNED_MIN && achieved < ACHIEVED_SHARE_MIN * planned;
+        is_slowed.then(|| (per_s * scale).round() / scale)
     }
 }
 

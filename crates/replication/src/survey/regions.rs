@@ -18,9 +18,9 @@ pub enum Timed {
     Writes,
     /// Reads that ended before the first fault of their run.
     Reads,
-    /// Writes that ended after it.
+    /// Writes that ended after the first fault.
     WritesAfterFault,
-    /// Reads that ended after it.
+    /// Reads that ended after the first fault.
     ReadsAfterFault,
 }
 
@@ -41,10 +41,10 @@ pub struct RegionLatency {
 }
 
 /// The latencies of one run and one region, in microseconds, in the order of [`Timed`].
-pub(super) type Took = [Vec<u64>; 4];
+pub(super) type RunLatencies = [Vec<u64>; 4];
 
 /// The regions that have clients, in order.
-pub(super) fn with_clients(scenario: &Scenario) -> Vec<RegionId> {
+pub(super) fn regions_with_clients(scenario: &Scenario) -> Vec<RegionId> {
     let mut regions = scenario.structure.region_by_client.to_vec();
     regions.sort_unstable();
     regions.dedup();
@@ -54,9 +54,11 @@ pub(super) fn with_clients(scenario: &Scenario) -> Vec<RegionId> {
 impl RegionLatency {
     /// One for each region that has clients. None if all clients are in one region.
     pub(super) fn of(scenario: &Scenario) -> Vec<Self> {
-        let regions = with_clients(scenario);
-        let regions = regions.iter().filter(|_| regions.len() > 1);
-        let named = regions.map(|region| RegionLatency {
+        let regions = regions_with_clients(scenario);
+        if regions.len() < 2 {
+            return Vec::new();
+        }
+        let named = regions.iter().map(|region| RegionLatency {
             region: scenario.names.regions[usize::from(region.0)].clone(),
             ..RegionLatency::default()
         });
@@ -64,36 +66,30 @@ impl RegionLatency {
     }
 
     /// Adds the operations of a run.
-    pub(super) fn add_run(&mut self, seed: u64, took: &Took) {
-        let RegionLatency {
-            region: _,
-            writes,
-            reads,
-            writes_after_fault,
-            reads_after_fault,
-        } = self;
-        let all = [writes, reads, writes_after_fault, reads_after_fault];
-        for (latencies, us) in all.into_iter().zip(took) {
-            latencies.add_run(seed, us);
-        }
+    pub(super) fn add_run(&mut self, seed: u64, run: &RunLatencies) {
+        let [writes, reads, writes_after_fault, reads_after_fault] = run;
+        self.writes.add_run(seed, writes);
+        self.reads.add_run(seed, reads);
+        self.writes_after_fault.add_run(seed, writes_after_fault);
+        self.reads_after_fault.add_run(seed, reads_after_fault);
     }
 
-    /// Adds the runs of another survey. The first versions did not count by region, so either list can be empty.
+    /// Adds the runs of another survey. Surveys saved by early versions have no regions, so either list can be empty.
     pub(super) fn merge(all: &mut Vec<Self>, others: &[Self]) {
         for other in others {
-            let Some(mine) = all.iter_mut().find(|mine| mine.region == other.region) else {
+            let Some(known) = all.iter_mut().find(|known| known.region == other.region) else {
                 all.push(other.clone());
                 continue;
             };
-            mine.writes.merge(&other.writes);
-            mine.reads.merge(&other.reads);
-            mine.writes_after_fault.merge(&other.writes_after_fault);
-            mine.reads_after_fault.merge(&other.reads_after_fault);
+            known.writes.merge(&other.writes);
+            known.reads.merge(&other.reads);
+            known.writes_after_fault.merge(&other.writes_after_fault);
+            known.reads_after_fault.merge(&other.reads_after_fault);
         }
     }
 
-    fn latency(&self, of: Timed) -> &Latencies {
-        match of {
+    fn latency(&self, kind: Timed) -> &Latencies {
+        match kind {
             Timed::Writes => &self.writes,
             Timed::Reads => &self.reads,
             Timed::WritesAfterFault => &self.writes_after_fault,
@@ -105,13 +101,13 @@ impl RegionLatency {
 impl Survey {
     /// How long these operations took: those of a region's clients, or of all clients. Empty if the survey has no latencies
     /// of that region.
-    pub fn latency(&self, of: Timed, region: Option<&str>) -> Cow<'_, Latencies> {
+    pub fn latency(&self, kind: Timed, region: Option<&str>) -> Cow<'_, Latencies> {
         if let Some(region) = region {
             let mut regions = self.regions.iter();
             let found = regions.find(|latency| latency.region == region);
-            return found.map_or_else(Cow::default, |found| Cow::Borrowed(found.latency(of)));
+            return found.map_or_else(Cow::default, |found| Cow::Borrowed(found.latency(kind)));
         }
-        match of {
+        match kind {
             Timed::Writes => Cow::Owned(self.usual_write_latency()),
             Timed::Reads => Cow::Owned(self.usual_read_latency()),
             Timed::WritesAfterFault => Cow::Borrowed(&self.write_latency_after_fault),

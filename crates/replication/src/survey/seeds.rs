@@ -41,17 +41,17 @@ impl SeedSet {
 
     /// The smallest seed that is in both sets.
     pub(crate) fn common(&self, other: &SeedSet) -> Option<u64> {
-        let (mut mine, mut theirs) = (self.pieces.iter(), other.pieces.iter());
-        let (mut one, mut another) = (mine.next()?, theirs.next()?);
+        let (mut lefts, mut rights) = (self.ranges(), other.ranges());
+        let (mut left, mut right) = (lefts.next()?, rights.next()?);
         loop {
-            let from = one.0.max(another.0);
-            if from < one.1.min(another.1) {
+            let from = left.start.max(right.start);
+            if from < left.end.min(right.end) {
                 return Some(from);
             }
-            if one.1 <= another.1 {
-                one = mine.next()?;
+            if left.end <= right.end {
+                left = lefts.next()?;
             } else {
-                another = theirs.next()?;
+                right = rights.next()?;
             }
         }
     }
@@ -90,11 +90,12 @@ impl TryFrom<Vec<(u64, u64)>> for SeedSet {
     type Error = String;
 
     fn try_from(pieces: Vec<(u64, u64)>) -> Result<Self, String> {
-        let is_apart = |pair: &[(u64, u64)]| pair[0].1 < pair[1].0;
-        let is_good = pieces.iter().all(|(from, to)| from < to)
-            && pieces.windows(2).all(is_apart)
+        let is_valid = pieces.iter().all(|(from, to)| from < to)
+            && pieces
+                .array_windows()
+                .all(|[(_, end), (next, _)]| end < next)
             && pieces.len() <= PIECES;
-        is_good
+        is_valid
             .then_some(SeedSet { pieces })
             .ok_or_else(|| format!("seeds: at most {PIECES} ranges, in order and apart"))
     }

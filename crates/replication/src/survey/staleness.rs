@@ -1,4 +1,4 @@
-//! How many reads miss a write, by the time since that write was acknowledged.
+//! The staleness curve: the share of reads that miss a write, by the time since that write was acknowledged.
 
 use serde::{Deserialize, Serialize};
 
@@ -10,7 +10,6 @@ use crate::facts::grown;
 const DECADE_US: [u64; 10] = [100, 125, 160, 200, 250, 315, 400, 500, 630, 800];
 /// From 0.1 ms to more than an hour, which is the longest run.
 const DECADES: usize = 8;
-/// How many buckets there are.
 const BUCKETS: usize = 1 + DECADES * DECADE_US.len();
 
 /// The beginnings of the buckets of a curve, in microseconds since the write. They are the same for each
@@ -19,9 +18,9 @@ pub const AFTER_US: [u64; BUCKETS] = {
     let mut begins = [0; BUCKETS];
     let (mut bucket, mut power) = (1, 1);
     while bucket < BUCKETS {
-        let place = (bucket - 1) % DECADE_US.len();
-        begins[bucket] = DECADE_US[place] * power;
-        if place == DECADE_US.len() - 1 {
+        let index = (bucket - 1) % DECADE_US.len();
+        begins[bucket] = DECADE_US[index] * power;
+        if index == DECADE_US.len() - 1 {
             power *= 10;
         }
         bucket += 1;
@@ -33,8 +32,8 @@ pub const AFTER_US: [u64; BUCKETS] = {
 pub const MOMENTS_US: [u64; 5] = [10_000, 50_000, 200_000, 1_000_000, 5_000_000];
 /// Reads that come later than this count as late. With the usual lags, they should miss nothing.
 pub const LATE_US: u64 = 250_000;
-/// The same moments as [`MOMENTS_US`], the most useful ones first, for places with room for only one.
-const TOLD_US: [u64; 5] = [200_000, 1_000_000, 50_000, 10_000, 5_000_000];
+/// [`MOMENTS_US`], the most useful first, for reports that show only one.
+const PREFERRED_MOMENTS_US: [u64; 5] = [200_000, 1_000_000, 50_000, 10_000, 5_000_000];
 
 /// How old a value may be for its readers, in microseconds.
 pub const BUDGETS_US: [u64; 4] = [100_000, 1_000_000, 5_000_000, 30_000_000];
@@ -80,9 +79,9 @@ pub struct StalenessPoint {
     pub to_us: u64,
     /// How many reads there were.
     pub reads: u64,
-    /// How many of them missed the write.
+    /// How many reads missed the write.
     pub missed: u64,
-    /// How many of those began while no write was accepted.
+    /// How many of the reads that missed it began while no write was accepted.
     pub in_outage: u64,
     /// The share of reads that missed the write, from 0 to 1.
     pub share: Estimate,
@@ -113,15 +112,15 @@ struct Tally {
 #[derive(Clone, Debug, Default)]
 pub(super) struct RunReads {
     tallies: Vec<Tally>,
-    /// By bucket: the place of its tally.
-    places: Vec<Option<u8>>,
+    /// By bucket: the index in `tallies`.
+    tally_indices: Vec<Option<u8>>,
 }
 
 impl RunReads {
     /// Adds a read. It began `after_us` after the write was acknowledged, and perhaps during an outage.
     pub fn add(&mut self, after_us: u64, missed: bool, in_outage: bool) {
         let bucket = AFTER_US.partition_point(|begin| *begin <= after_us) - 1;
-        let place = grown(&mut self.places, bucket).get_or_insert_with(|| {
+        let index = grown(&mut self.tally_indices, bucket).get_or_insert_with(|| {
             self.tallies.push(Tally {
                 bucket,
                 reads: 0,
@@ -132,7 +131,7 @@ impl RunReads {
             });
             self.tallies.len() as u8 - 1
         });
-        let tally = &mut self.tallies[usize::from(*place)];
+        let tally = &mut self.tallies[usize::from(*index)];
         tally.reads += 1;
         tally.missed += u64::from(missed);
         tally.in_outage += u64::from(missed && in_outage);
@@ -140,17 +139,16 @@ impl RunReads {
         tally.most_us = tally.most_us.max(after_us);
     }
 
-    /// Removes all reads.
     pub fn clear(&mut self) {
         for tally in &self.tallies {
-            self.places[tally.bucket] = None;
+            self.tally_indices[tally.bucket] = None;
         }
         self.tallies.clear();
     }
 }
 
-/// So many reads say enough about a point that is chosen because it is bad.
-const ENOUGH_READS: u64 = 30;
+/// The number of reads that a point needs to be reported as the worst.
+const READS_MIN: u64 = 30;
 
 impl Staleness {
     /// Adds the reads of a run.
@@ -200,15 +198,15 @@ impl Staleness {
     /// The point for reads that came about `after_us` after the write, if there are any.
     pub fn at(&self, after_us: u64) -> Option<StalenessPoint> {
         let bucket = AFTER_US.partition_point(|begin| *begin <= after_us) - 1;
-        let one = Staleness {
+        let single = Staleness {
             buckets: vec![self.buckets.get(bucket)?.clone()],
         };
-        one.curve().pop()
+        single.curve().pop()
     }
 
     /// The most useful moment for which all these curves have reads. `None` if there is none.
     pub fn moment_of_all(curves: &[&Staleness]) -> Option<u64> {
-        let mut moments = TOLD_US.into_iter();
+        let mut moments = PREFERRED_MOMENTS_US.into_iter();
         moments.find(|us| curves.iter().all(|curve| curve.at(*us).is_some()))
     }
 
@@ -228,9 +226,9 @@ impl Staleness {
     pub fn worst_from(&self, after_us: u64) -> Option<StalenessPoint> {
         let points = self.curve().into_iter().rev();
         let points = points.filter(|point| {
-            point.from_us >= after_us && point.missed > 0 && point.reads >= ENOUGH_READS
+            point.from_us >= after_us && point.missed > 0 && point.reads >= READS_MIN
         });
-        points.max_by(|one, other| one.share.low.total_cmp(&other.share.low))
+        points.max_by(|a, b| a.share.low.total_cmp(&b.share.low))
     }
 }
 
@@ -238,7 +236,7 @@ impl From<Staleness> for Vec<(u8, Bucket)> {
     fn from(staleness: Staleness) -> Self {
         let buckets = staleness.buckets.into_iter().enumerate();
         let filled = buckets.filter(|(_, bucket)| bucket.reads.tests > 0);
-        filled.map(|(at, bucket)| (at as u8, bucket)).collect()
+        Vec::from_iter(filled.map(|(index, bucket)| (index as u8, bucket)))
     }
 }
 
@@ -247,14 +245,14 @@ impl TryFrom<Vec<(u8, Bucket)>> for Staleness {
 
     fn try_from(filled: Vec<(u8, Bucket)>) -> Result<Self, String> {
         let mut buckets = Vec::new();
-        for (at, bucket) in filled {
-            let at = usize::from(at);
-            if at >= BUCKETS || at < buckets.len() || bucket.reads.tests == 0 {
+        for (index, bucket) in filled {
+            let index = usize::from(index);
+            if index >= BUCKETS || index < buckets.len() || bucket.reads.tests == 0 {
                 return Err(format!(
                     "buckets: each with reads, in order, below {BUCKETS}"
                 ));
             }
-            buckets.resize_with(at, Bucket::default);
+            buckets.resize_with(index, Bucket::default);
             buckets.push(bucket);
         }
         Ok(Staleness { buckets })

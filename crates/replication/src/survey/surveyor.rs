@@ -19,7 +19,7 @@ use crate::view::End;
 pub struct Surveyor {
     runner: Box<dyn Runner>,
     survey: Survey,
-    /// The same survey without runs.
+    /// A survey without runs, with which [`Surveyor::take`] starts over.
     empty: Survey,
 }
 
@@ -60,28 +60,30 @@ impl Surveyor {
     }
 }
 
-/// Runs one protocol.
+/// A [`ProtocolRunner`] whose protocol type is erased.
 trait Runner: Debug {
     /// Makes a run and adds its results.
     fn run(&mut self, seed: u64, survey: &mut Survey);
 }
 
+/// A world and a gauge that are reused for all seeds.
 #[derive(Debug)]
-struct Bench<R: Replica> {
+struct ProtocolRunner<R: Replica> {
+    /// What the world is reset to before each run.
     fresh: Fresh,
     world: World<R>,
     gauge: Gauge,
 }
 
 fn runner<R: Replica + 'static>(scenario: &Arc<Scenario>, gauge: Gauge) -> Box<dyn Runner> {
-    Box::new(Bench::<R> {
+    Box::new(ProtocolRunner::<R> {
         fresh: Fresh::of(scenario),
         world: World::for_many_seeds(Arc::clone(scenario)),
         gauge,
     })
 }
 
-impl<R: Replica> Runner for Bench<R> {
+impl<R: Replica> Runner for ProtocolRunner<R> {
     fn run(&mut self, seed: u64, survey: &mut Survey) {
         self.world.renew(&self.fresh, seed);
         self.gauge.begin();

@@ -1,7 +1,8 @@
-//! The beginning of a run, in which reads with a lag budget are not as they usually are.
+//! The warm-up period at the start of a run, whose reads a survey leaves out if clients use a lag budget.
 //!
-//! A run can begin within a spike of the lag. In a system that has run for long, clients avoid that follower by then. In a
-//! new run, it has missed nothing yet. So each such run would show the start of a spike, when reads miss the most.
+//! With a lag budget, clients avoid followers that are too far behind. A run can begin within a lag spike. In a system that has
+//! run for long, clients would avoid that follower by then, but in a new run it has missed nothing yet. So each such run would
+//! show the start of a spike, when reads miss the most.
 
 use serde::{Deserialize, Serialize};
 
@@ -11,9 +12,9 @@ use crate::scenario::{Does, ReadPolicy, Scenario};
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct WarmUp {
-    /// That time, in microseconds.
+    /// The length of the warm-up, in microseconds.
     pub us: u64,
-    /// Whether a survey leaves out its reads. It can't if too little time is left before the end or the script.
+    /// Whether a survey leaves out the reads of the warm-up. It can't if the run ends or the script begins too soon afterwards.
     pub is_left_out: bool,
 }
 
@@ -29,28 +30,22 @@ impl WarmUp {
         else {
             return None;
         };
-        let budget_us = settings
-            .paths
-            .first()?
-            .max_us
-            .unwrap_or(evict_us)
-            .min(evict_us);
+        let path_budget_us = settings.paths.first()?.max_us;
+        let budget_us = path_budget_us.unwrap_or(evict_us).min(evict_us);
         let mut plans = scenario.clients.iter();
         let are_random = plans.all(|plan| matches!(plan.does, Does::Random { .. }));
         // Real systems' heartbeats are so rare that followers notice their lag by the stream alone.
-        let beats_us = if scenario.settings.options.long_timeouts {
+        let heartbeats_us = if scenario.settings.options.long_timeouts {
             0
         } else {
             2 * settings.heartbeat_us
         };
-        let us = budget_us + report_us + beats_us;
-        let usual = scenario
-            .script
-            .first()
-            .map_or(scenario.limits.time, |entry| entry.at);
+        let us = budget_us + report_us + heartbeats_us;
+        let first_entry = scenario.script.first();
+        let undisturbed_until = first_entry.map_or(scenario.limits.time, |entry| entry.at);
         (are_random && (1..spike_us).contains(&budget_us)).then_some(WarmUp {
             us,
-            is_left_out: 2 * us <= usual.0,
+            is_left_out: 2 * us <= undisturbed_until.0,
         })
     }
 }

@@ -1,4 +1,6 @@
-//! Results of a survey that say less than they seem to.
+//! Warnings about survey results that could mislead, for example because the runs are too short.
+//!
+//! Each private method checks one condition, and returns its message if the warning applies.
 
 use super::{Reach, Survey};
 use crate::promise::Promise;
@@ -12,10 +14,10 @@ impl Survey {
     pub fn warnings(&self, all: &[&Survey]) -> Vec<Warning> {
         use WarningKind::*;
         let mut warnings = Vec::from_iter(self.stopped_early());
-        // The sentence is part of the saved survey. It begins with its place.
-        warnings.extend(self.premises.too_late.as_ref().map(|said| {
-            let pointer = said.split(' ').next().unwrap_or_default();
-            Warning::new(TooLate, pointer, untranslated(said))
+        // The sentence is part of the saved survey. Its first word is a JSON pointer.
+        warnings.extend(self.premises.too_late.as_ref().map(|message| {
+            let pointer = message.split(' ').next().unwrap_or_default();
+            Warning::new(TooLate, pointer, untranslated(message))
         }));
         if self.ended.whole == 0 {
             return warnings;
@@ -35,8 +37,8 @@ impl Survey {
             (FewLocalCopies, "/regions", self.few_local_copies()),
             (ClientsGiveUp, timeout, self.clients_give_up()),
         ];
-        for (kind, pointer, said) in found {
-            warnings.extend(said.map(|said| Warning::new(kind, pointer, said)));
+        for (kind, pointer, message) in found {
+            warnings.extend(message.map(|message| Warning::new(kind, pointer, message)));
         }
         warnings
     }
@@ -62,12 +64,12 @@ impl Survey {
         ];
         let (_, limit, pointer) = limits.into_iter().max_by_key(|(runs, ..)| *runs)?;
         let (seed, stopped) = (ended.stopped_seeds.seeds().first()?, ended.stopped());
-        let said = trn!(
+        let message = trn!(
             stopped,
             "{stopped} of the runs stopped early, first that of seed {seed}, and no figure includes them. Raise the limit of {limit}, or make the runs shorter.",
             "{stopped} of the runs stopped early, first that of seed {seed}, and no figure includes them. Raise the limit of {limit}, or make the runs shorter."
         );
-        Some(Warning::new(WarningKind::StoppedEarly, pointer, said))
+        Some(Warning::new(WarningKind::StoppedEarly, pointer, message))
     }
 
     fn ends_after_failover(&self) -> Option<String> {
@@ -75,25 +77,28 @@ impl Survey {
         let has_failover = self.unended_outages.hits > 0
             || self.may_hide_a_failover()
             || self.longest_outage_us.typical()? >= timeout_us.saturating_sub(heartbeat_us);
-        Some(match self.premises.rest_us.filter(|_| has_failover)? {
+        if !has_failover {
+            return None;
+        }
+        Some(match self.premises.rest_us? {
 0 => tr!("The runs end before the failover is over, which is too soon to show all that it breaks. Make them longer.").to_owned(),
 rest_us => tr!("The runs end {time} after the failover, which is too soon to show all that it breaks. Make them longer.", time = duration(rest_us)),
 })
     }
 
     fn no_warm_up(&self) -> Option<String> {
-        let said = tr!(
+        let message = tr!(
             "Stale reads look too frequent, because clients first have to notice which followers are late. Make the runs longer."
         );
-        (self.asked.staleness && !self.premises.settling?.is_left_out).then(|| said.to_owned())
+        (self.asked.staleness && !self.premises.settling?.is_left_out).then(|| message.to_owned())
     }
 
     fn lag_without_leader(&self, all: &[&Survey]) -> Option<String> {
-        let [there_us, back_us] = self.premises.copy_us?;
-        let has_it_as_lag = |other: &&Survey| other.premises.lag_us == Some(there_us);
-        let is_meant_as_lag = self.premises.sets_lag || all.iter().any(has_it_as_lag);
-        (is_meant_as_lag && there_us > back_us.saturating_mul(2)).then(|| {
-            let (there, back) = (duration(there_us), duration(back_us));
+        let [write_us, ack_us] = self.premises.copy_us?;
+        let has_equal_lag = |other: &&Survey| other.premises.lag_us == Some(write_us);
+        let is_meant_as_lag = self.premises.sets_lag || all.iter().any(has_equal_lag);
+        (is_meant_as_lag && write_us > ack_us.saturating_mul(2)).then(|| {
+            let (there, back) = (duration(write_us), duration(ack_us));
             tr!("Without a leader, the replication lag is no lag: each write takes {there} to another copy, although the answer takes only {back}."
             )
         })
@@ -108,7 +113,7 @@ rest_us => tr!("The runs end {time} after the failover, which is too soon to sho
     }
 
     fn no_shared_reads(&self) -> Option<String> {
-        let said = match self.premises.reads {
+        let message = match self.premises.reads {
             Reach::Any => return None,
             Reach::OwnRegion => tr!(
                 "No client reads what was written in another region, so these runs can’t show whether such reads are stale."
@@ -118,12 +123,12 @@ rest_us => tr!("The runs end {time} after the failover, which is too soon to sho
             ),
         };
         // A single client that misses its own writes has shown enough.
-        let is_open = self.stale.hits == 0 || self.premises.clients > 1;
-        (self.stale.tests > 0 && is_open).then(|| said.to_owned())
+        let is_inconclusive = self.stale.hits == 0 || self.premises.clients > 1;
+        (self.stale.tests > 0 && is_inconclusive).then(|| message.to_owned())
     }
 
     fn no_shared_writes(&self) -> Option<String> {
-        let said = match self.premises.conflicts {
+        let message = match self.premises.conflicts {
             Reach::Any => return None,
             Reach::OwnRegion => {
                 tr!("No two regions write the same key, so no conflict could happen.")
@@ -132,26 +137,26 @@ rest_us => tr!("The runs end {time} after the failover, which is too soon to sho
         };
         let mut promises = self.promises.iter();
         let conflicts = promises.find(|stats| stats.promise == Promise::NoSilentOverwrite)?;
-        (self.premises.clients > 1 && conflicts.runs.hits == 0).then(|| said.to_owned())
+        (self.premises.clients > 1 && conflicts.runs.hits == 0).then(|| message.to_owned())
     }
 
     fn rare_loss(&self) -> Option<String> {
-        let most_us = self.premises.may_lose_us?;
+        let possible_us = self.premises.may_lose_us?;
         let worst_us = self.lost_us.worst.map_or(0, |worst| worst.value);
-        (self.lost_writes.some.hits > 0 && worst_us < most_us - most_us / 10).then(|| {
-            let most = duration(most_us);
+        (self.lost_writes.some.hits > 0 && worst_us < possible_us - possible_us / 10).then(|| {
+            let most = duration(possible_us);
             tr!("No run has shown the worst loss yet: if the leader crashes while the lag to all followers is high, it loses the writes of up to {most}."
             )
         })
     }
 
     fn lucky_failover(&self) -> Option<String> {
-        let said = tr!(
+        let message = tr!(
             "No write is lost here, because the failover reaches a follower that has it. If that follower is down or cut off too, writes can be lost."
         );
         let loses_none = self.asked.losses && self.lost_writes.some.hits == 0;
         let has_failover = self.outage_us.some.hits > 0 || self.may_hide_a_failover();
-        (self.premises.may_promote_others && has_failover && loses_none).then(|| said.to_owned())
+        (self.premises.may_promote_others && has_failover && loses_none).then(|| message.to_owned())
     }
 
     /// Whether something has failed, and nobody has measured the outages that would show a failover.
@@ -160,15 +165,15 @@ rest_us => tr!("The runs end {time} after the failover, which is too soon to sho
     }
 
     fn guessed_spikes(&self) -> Option<String> {
-        let said = tr!("How often the lag rises is a guess, and many figures depend on it.");
-        self.premises.guesses_spikes.then(|| said.to_owned())
+        let message = tr!("How often the lag rises is a guess, and many figures depend on it.");
+        self.premises.guesses_spikes.then(|| message.to_owned())
     }
 
     fn few_local_copies(&self) -> Option<String> {
-        let said = tr!(
+        let message = tr!(
             "One region has fewer than three copies of a key, so a single crash there stops its writes. Give each region three replicas and three copies."
         );
-        (self.premises.local_copies? < 3 && self.failed_writes.hits > 0).then(|| said.to_owned())
+        (self.premises.local_copies? < 3 && self.failed_writes.hits > 0).then(|| message.to_owned())
     }
 
     fn clients_give_up(&self) -> Option<String> {

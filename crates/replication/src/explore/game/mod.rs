@@ -1,10 +1,12 @@
-//! A puzzle that is being played. Each move is an action of the model, and each position is a moment of an ordinary
-//! run.
+//! A puzzle as a game: the player orders messages and faults so that a promise (a consistency guarantee) breaks.
+//!
+//! Each move is an action of the model checker, and each position is a moment of an ordinary run.
 
 mod outlook;
 mod rules;
 #[cfg(test)]
 mod tests;
+mod wording;
 
 use std::fmt::{self, Debug};
 
@@ -27,12 +29,12 @@ pub enum Move {
         client: ClientId,
         /// The index of the step in the client's list.
         step: usize,
-        /// If it has a choice: the replica that it asks for each partition.
+        /// If the client has a choice: the replica that it asks for each partition.
         asks: NodeList,
     },
     /// The message that this record sent arrives.
     Deliver(Seq),
-    /// That message is lost.
+    /// The message that this record sent is lost.
     Cut(Seq),
     /// A replica crashes.
     Crash(NodeId),
@@ -44,7 +46,7 @@ pub enum Move {
     Apply(NodeId, PartitionId),
 }
 
-/// How a value of a key is written.
+/// Formats a value of a key.
 pub(crate) type ValueFormat<'a> = &'a dyn Fn(KeyId, Value) -> String;
 
 /// The position of a game.
@@ -65,8 +67,8 @@ pub struct GamePosition {
 impl GamePosition {
     /// The replicas that a step would send its request to. For a proxy, these are the replicas that the proxy asks.
     pub fn receivers(&self, step: Move) -> impl Iterator<Item = NodeId> {
-        let matching = self.receivers.iter().filter(move |(of, _)| *of == step);
-        matching.map(|(_, node)| *node)
+        let receivers = self.receivers.iter();
+        receivers.filter_map(move |&(other, node)| (other == step).then_some(node))
     }
 }
 
@@ -93,10 +95,10 @@ impl GamePosition {
 pub struct Game {
     puzzle: Puzzle,
     rules: Box<dyn AnyRules>,
-    /// The start.
-    first: Ply,
-    /// The position after each move.
-    later: Vec<(Move, Ply)>,
+    /// The position before the first move.
+    start: Ply,
+    /// Each move so far, with the position after it.
+    history: Vec<(Move, Ply)>,
     /// The number of moves that lead to the position from which the current lookahead searches.
     lookahead_root: Option<usize>,
 }
@@ -116,8 +118,8 @@ impl Game {
         let puzzle = scenario.puzzle().ok_or_else(Refused::no_puzzle)?;
         let mut rules = rules::for_puzzle(scenario, &puzzle)?;
         let mut game = Game {
-            first: rules.ply(Vec::new()),
-            later: Vec::new(),
+            start: rules.ply(Vec::new()),
+            history: Vec::new(),
             lookahead_root: None,
             puzzle,
             rules,
@@ -162,7 +164,7 @@ impl Game {
 
     /// The moves so far.
     pub fn played(&self) -> impl ExactSizeIterator<Item = Move> {
-        self.later.iter().map(|(played, _)| *played)
+        self.history.iter().map(|(played, _)| *played)
     }
 
     /// Makes a move. Returns whether it was possible.
@@ -175,13 +177,13 @@ impl Game {
         if let never @ Outlook::Never { .. } = self.outlook() {
             ply.outlook = never;
         }
-        self.later.push((chosen, ply));
+        self.history.push((chosen, ply));
         true
     }
 
     /// Takes back all moves but the first `kept`.
     pub fn go_back_to(&mut self, kept: usize) {
-        self.later.truncate(kept);
+        self.history.truncate(kept);
         self.lookahead_root = self.lookahead_root.filter(|played| *played <= kept);
     }
 
@@ -190,12 +192,12 @@ impl Game {
     pub fn look_ahead(&mut self, states: u32) -> bool {
         let played = match (self.best(), self.outlook()) {
             (Outlook::Open, _) => 0,
-            (_, Outlook::Open) => self.later.len(),
+            (_, Outlook::Open) => self.history.len(),
             _ => return false,
         };
         let ply = match played.checked_sub(1) {
-            None => &mut self.first,
-            Some(last) => &mut self.later[last].1,
+            None => &mut self.start,
+            Some(last) => &mut self.history[last].1,
         };
         if self.lookahead_root.replace(played) != Some(played) {
             self.rules.begin_lookahead(ply);
@@ -206,7 +208,7 @@ impl Game {
 
     /// The outlook from the start, which includes the best possible score.
     pub fn best(&self) -> Outlook {
-        self.first.outlook
+        self.start.outlook
     }
 
     /// The outlook from the current position.
@@ -225,17 +227,17 @@ impl Game {
         Some(self.rules.solution(&actions))
     }
 
-    /// What the search knows of the start, in words.
+    /// Describes the outlook from the start.
     pub fn sentence(&self, format_value: ValueFormat<'_>) -> String {
-        self.rules.sentence(&self.first, format_value)
+        self.rules.sentence(&self.start, format_value)
     }
 
     fn ply(&self) -> &Ply {
-        self.ply_after(self.later.len())
+        self.ply_after(self.history.len())
     }
 
     fn ply_after(&self, played: usize) -> &Ply {
         let last = played.checked_sub(1);
-        last.map_or(&self.first, |last| &self.later[last].1)
+        last.map_or(&self.start, |last| &self.history[last].1)
     }
 }

@@ -1,4 +1,4 @@
-//! Whether a position can still be won, and by which move.
+//! The lookahead of a game: a breadth-first search that tells whether a position can still be won, and by which move.
 //!
 //! This search begins in the middle of a game, where the moves so far have broken the symmetry between replicas. So it
 //! uses no symmetry reduction.
@@ -49,9 +49,9 @@ pub(super) struct Lookahead {
 /// A shortest path to a state, as far as a hint needs it.
 #[derive(Clone, Copy, Debug, Default)]
 struct Route {
-    /// The code of its first action.
+    /// The [code](Action::encode) of the first action.
     first_action: u32,
-    /// Its length.
+    /// The length of the path.
     moves: u32,
 }
 
@@ -72,7 +72,7 @@ impl Lookahead {
         let has_values = |read: &ReadResult| matches!(read.got, Got::Values(_));
         let mut results = Vec::new();
         let all = (0..self.visited.len() as u32).filter_map(|id| model.reads(self.visited.get(id)));
-        for reads in all.filter(|it| !it.is_empty() && it.iter().all(has_values)) {
+        for reads in all.filter(|reads| !reads.is_empty() && reads.iter().all(has_values)) {
             if !results.contains(&reads) {
                 results.push(reads);
             }
@@ -83,26 +83,23 @@ impl Lookahead {
         results
     }
 
-    /// Expands up to `states` states. If it finds a winning path, it also returns the first action of that path.
+    /// Expands up to `budget` states. If it finds a winning path, it also returns the first action of that path.
     pub fn advance<R: Replica>(
         &mut self,
         model: &mut Model<R>,
         bounds: &Bounds,
-        states: u32,
+        budget: u32,
     ) -> (Outlook, Option<Action>) {
         let (mut actions, mut state) = (Vec::new(), self.visited.get(0).to_vec());
         let bytes = model.bytes() + self.visited.bytes() + size_of_val(&self.routes[..]);
-        for _ in 0..states {
-            let found = self.visited.len() as u32;
-            let Some(&Route {
-                first_action,
-                moves,
-            }) = self.routes.get(self.next as usize)
-            else {
-                return (Outlook::Never { states: found }, None);
+        for _ in 0..budget {
+            let states = self.visited.len() as u32;
+            let Some(&route) = self.routes.get(self.next as usize) else {
+                return (Outlook::Never { states }, None);
             };
+            let (first_action, moves) = (route.first_action, route.moves);
             let limits = [
-                (found >= bounds.states, Limit::States),
+                (states >= bounds.states, Limit::States),
                 (bytes > bounds.bytes, Limit::Memory),
                 (moves >= bounds.steps, Limit::Steps),
             ];

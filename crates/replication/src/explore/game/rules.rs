@@ -1,24 +1,23 @@
-//! The moves of a game, for any protocol.
+//! Connects a game to the model checker, for any protocol: turns the model's actions into moves, and its states into positions.
 
 use std::sync::Arc;
 
 use text::language::{in_english, sentences};
 
 use super::outlook::{Lookahead, Outlook};
-use super::{GamePosition, Move, ValueFormat};
+use super::{GamePosition, Move, ValueFormat, wording};
 use crate::explore::abstraction::{applying_is_an_action, with_timer_substitutes};
 use crate::explore::bounds::{check, check_game};
 use crate::explore::model::{Action, Model, Path, PathEntry};
-use crate::explore::replay::{PartialReplay, replay, replay_partial};
-use crate::explore::{Bounds, FaultBounds, ReadResult, Refused, SearchTarget, draws, summary};
+use crate::explore::replay::{replay, replay_partial};
+use crate::explore::{Bounds, FaultBounds, ReadResult, Refused, SearchTarget, draws};
 use crate::primitives::ids::{NodeId, Place};
-use crate::primitives::time::SimTime;
 use crate::protocol::Replica;
 use crate::protocol::leaderless::Leaderless;
 use crate::protocol::multi_leader::MultiLeader;
 use crate::protocol::single_leader::SingleLeader;
 use crate::run;
-use crate::scenario::{Delivery, ProtocolKind, Puzzle, Scenario};
+use crate::scenario::{Delivery, NodeList, ProtocolKind, Puzzle, Scenario};
 
 /// The limits of a game and of its search. A phone has to manage them.
 const STATES_MAX: u32 = 1_000_000;
@@ -30,9 +29,9 @@ pub(super) struct Ply {
     pub position: GamePosition,
     pub outlook: Outlook,
     pub hint: Option<Move>,
-    /// If it is the start, and can't be won: what the reads can return.
+    /// Only for a start that can't be won: what the reads can return.
     results: Vec<Vec<ReadResult>>,
-    /// The actions that lead to it.
+    /// The actions that lead to this position.
     pub actions: Vec<Action>,
     state: Vec<u32>,
     /// The action of each of the position's moves.
@@ -42,7 +41,8 @@ pub(super) struct Ply {
 impl Ply {
     /// The actions that lead to the position after a move, if that is possible.
     pub fn actions_with(&self, chosen: Move) -> Option<Vec<Action>> {
-        let index = self.position.moves.iter().position(|it| *it == chosen)?;
+        let moves = &self.position.moves;
+        let index = moves.iter().position(|other| *other == chosen)?;
         Some([&self.actions[..], &[self.move_actions[index]]].concat())
     }
 }
@@ -127,7 +127,7 @@ impl<R: Replica + 'static> Rules<R> {
     fn receivers(&mut self, actions: &[Action], step: Action) -> Vec<NodeId> {
         let entries = self.path(&[actions, &[step]].concat()).entries;
         let sent_to = |entry: &PathEntry| {
-            let receivers = entry.sent.iter().map(|it| self.model.envelope(*it).to);
+            let receivers = entry.sent.iter().map(|id| self.model.envelope(*id).to);
             Vec::from_iter(receivers.filter_map(|receiver| match receiver {
                 Place::Node(node) => Some(node),
                 Place::Client(_) => None,
@@ -152,33 +152,24 @@ impl<R: Replica + 'static> AnyRules for Rules<R> {
             self.model.apply(&mut state, *action);
         }
         let path = self.path(&actions);
-        let PartialReplay {
-            scenario,
-            at,
-            in_flight: undelivered,
-        } = replay_partial(
-            &self.scenario,
-            &self.model,
-            &path,
-            self.target,
-            &self.bounds,
-        );
-        let seed = scenario.seed;
-        let mut run = run::open(Arc::new(scenario), seed);
-        run.seek(at);
+        let (original, model) = (&self.scenario, &self.model);
+        let replayed = replay_partial(original, model, &path, self.target, &self.bounds);
+        let (seed, undelivered) = (replayed.scenario.seed, replayed.in_flight);
+        let mut run = run::open(Arc::new(replayed.scenario), seed);
+        run.seek(replayed.at);
 
         // The search knows a message by its content, and the run by the record that sent it.
         let sent: Vec<_> = Delivery::of_each_sent(&run.records()[..run.happened()]).collect();
         let mut in_flight = self.model.in_flight(&state).to_vec();
         let waiting = undelivered.into_iter().filter_map(|(message, delivery)| {
-            in_flight.swap_remove(in_flight.iter().position(|it| *it == message)?);
-            let arrives = None::<SimTime>;
-            let is_same_delivery =
-                |(_, it): &&(_, Delivery)| Delivery { arrives, ..*it } == delivery;
-            Some((message, sent.iter().find(is_same_delivery)?.0))
+            in_flight.swap_remove(in_flight.iter().position(|id| *id == message)?);
+            // The model's deliveries have no time of arrival.
+            let arrives = None;
+            let is_same = |(_, other): &&(_, Delivery)| Delivery { arrives, ..*other } == delivery;
+            Some((message, sent.iter().find(is_same)?.0))
         });
         let waiting: Vec<_> = waiting.collect();
-        let seq = |message| Some(waiting.iter().find(|(it, _)| *it == message)?.1);
+        let seq = |message| Some(waiting.iter().find(|(other, _)| *other == message)?.1);
 
         let is_won = self.model.is_broken(&state);
         let mut codes = Vec::new();
@@ -188,12 +179,14 @@ impl<R: Replica + 'static> AnyRules for Rules<R> {
         codes.retain(|code| !self.is_futile_election(&state, Action::decode(*code)));
         let as_move = |action| match action {
             Action::BeginStep(client, choice) => {
-                let is_by_client =
-                    |it: &&Action| matches!(it, Action::BeginStep(of, _) if *of == client);
-                let step = actions.iter().filter(is_by_client).count();
-                let has_choice = self.model.choices(client, step as u32) > 1;
-                let chosen = draws::chosen_replicas(&self.scenario, client, step as u32, choice);
-                let asks = chosen.into_iter().filter(|_| has_choice).collect();
+                let is_same_client =
+                    |other: &&Action| matches!(other, Action::BeginStep(id, _) if *id == client);
+                let step = actions.iter().filter(is_same_client).count();
+                let mut asks = NodeList::default();
+                if self.model.choices(client, step as u32) > 1 {
+                    let nodes = draws::chosen_replicas(&self.scenario, client, step as u32, choice);
+                    asks = nodes.into_iter().collect();
+                }
                 Some(Move::Step { client, step, asks })
             }
             Action::Deliver(message) => seq(message).map(Move::Deliver),
@@ -209,7 +202,9 @@ impl<R: Replica + 'static> AnyRules for Rules<R> {
             let chosen_move = as_move(action);
             debug_assert!(chosen_move.is_some(), "the run does not have this message");
             // Several choices of a step may lead to the same replica.
-            if let Some(chosen_move) = chosen_move.filter(|it| !moves.contains(it)) {
+            if let Some(chosen_move) = chosen_move
+                && !moves.contains(&chosen_move)
+            {
                 move_actions.push(action);
                 moves.push(chosen_move);
             }
@@ -247,10 +242,10 @@ impl<R: Replica + 'static> AnyRules for Rules<R> {
     }
 
     fn advance(&mut self, ply: &mut Ply, states: u32) {
-        let (outlook, first) = self
-            .lookahead
-            .advance(&mut self.model, &self.bounds, states);
-        let index = ply.move_actions.iter().position(|it| Some(*it) == first);
+        let (model, bounds) = (&mut self.model, &self.bounds);
+        let (outlook, first_action) = self.lookahead.advance(model, bounds, states);
+        let mut actions = ply.move_actions.iter();
+        let index = actions.position(|action| Some(*action) == first_action);
         ply.hint = index.map(|index| ply.position.moves[index]);
         ply.outlook = outlook;
         if ply.actions.is_empty() && matches!(outlook, Outlook::Never { .. }) {
@@ -260,21 +255,14 @@ impl<R: Replica + 'static> AnyRules for Rules<R> {
 
     fn solution(&mut self, actions: &[Action]) -> Scenario {
         let path = self.path(actions);
-        let found = in_english(|| {
-            replay(
-                &self.scenario,
-                &self.model,
-                &path,
-                self.target,
-                &self.bounds,
-            )
-        });
+        let (scenario, model) = (&self.scenario, &self.model);
+        let found = in_english(|| replay(scenario, model, &path, self.target, &self.bounds));
         Arc::unwrap_or_clone(found.scenario)
     }
 
     fn sentence(&self, start: &Ply, format_value: ValueFormat<'_>) -> String {
-        let found = summary::outlook_text(start.outlook, self.model.is_tested());
-        let results = summary::only_results_text(&start.results, &self.scenario, format_value);
+        let found = wording::outlook_text(start.outlook, self.model.is_tested());
+        let results = wording::only_results_text(&start.results, &self.scenario, format_value);
         sentences(&[&found, results.trim_start()])
     }
 

@@ -31,13 +31,10 @@ impl<R: Replica> Model<R> {
             for (value, permutation) in &mut candidates {
                 *value = self.permuted_slot(&original, (*permutation).into(), index);
             }
-            let least = candidates
-                .iter()
-                .map(|(value, _)| *value)
-                .min()
-                .unwrap_or(0);
-            candidates.retain(|(value, _)| *value == least);
-            *slot = least;
+            let values = candidates.iter().map(|(value, _)| *value);
+            let min = values.min().unwrap_or(0);
+            candidates.retain(|(value, _)| *value == min);
+            *slot = min;
         }
         // As many permutations lead to the representative as leave it unchanged.
         (permutations / candidates.len()) as u8

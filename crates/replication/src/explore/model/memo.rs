@@ -46,13 +46,13 @@ impl TransitionKey {
 pub(super) struct LocalTransition {
     /// The local state after the action.
     pub next_state: u32,
-    /// The messages that it sends, in [`Model::sent_pool`].
+    /// The messages that the process sends, in [`Model::sent_pool`].
     pub sent: Span,
     /// The deadlines of the timers that it sets, in [`Model::timer_pool`].
     pub timers: Span,
     /// The writes that a replica begins to apply.
     pub applying: Option<LogPrefix>,
-    /// What it adds to the history.
+    /// The id of the trace records that it adds to the history.
     pub observations: u32,
     /// Whether messages in flight may have become obsolete, because a replica crashed or its [`Replica::stage`] changed.
     pub may_obsolete_messages: bool,
@@ -195,7 +195,8 @@ impl<R: Replica> Model<R> {
                 (self.client_states.intern(client), output)
             }
         };
-        let sent = Vec::from_iter(output.sent.into_iter().map(|it| self.intern_message(it)));
+        let envelopes = output.sent.into_iter();
+        let sent = Vec::from_iter(envelopes.map(|envelope| self.intern_message(envelope)));
         let mut observations = output.observations;
         observations.retain(|kind| self.checker.is_relevant(kind));
         LocalTransition {

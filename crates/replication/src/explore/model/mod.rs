@@ -219,7 +219,7 @@ impl<R: Replica> Model<R> {
         self.slot(Slot::Counters) + 1
     }
 
-    /// The checker of its histories, which also has the scenario and the target.
+    /// The checker of the histories, which also has the scenario and the target.
     pub fn checker(&self) -> &HistoryChecker {
         &self.checker
     }
@@ -254,7 +254,7 @@ impl<R: Replica> Model<R> {
         self.messages.get(message)
     }
 
-    /// Its memory use in bytes, as an estimate.
+    /// The memory use in bytes, as an estimate.
     pub fn bytes(&self) -> usize {
         // The heap memory that these values own is about as large as the values themselves.
         2 * (self.node_states.bytes() + self.client_states.bytes() + self.histories.bytes())

@@ -20,7 +20,7 @@ pub struct PathEntry {
     pub action: Action,
     /// The time of the model, in microseconds.
     pub at_us: u32,
-    /// The ids of the messages that it sent.
+    /// The ids of the messages that the action sent.
     pub sent: Vec<u32>,
     /// The deadlines of the timers that it set, in microseconds.
     pub timers: Vec<u32>,
@@ -65,14 +65,14 @@ impl<R: Replica> Model<R> {
             }
             _ => None,
         };
-        let sent = transition.map_or(0..0, |it| it.sent.range());
-        let timers = transition.map_or(0..0, |it| it.timers.range());
+        let sent = transition.map_or(0..0, |transition| transition.sent.range());
+        let timers = transition.map_or(0..0, |transition| transition.timers.range());
         let entry = PathEntry {
             action,
             at_us: state[self.slot(Slot::Time)],
             sent: self.sent_pool[sent].to_vec(),
             timers: self.timer_pool[timers].to_vec(),
-            applying: transition.and_then(|it| it.applying),
+            applying: transition.and_then(|transition| transition.applying),
             unblocks,
         };
         self.log.get_or_insert_default().push(entry);

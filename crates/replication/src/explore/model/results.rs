@@ -10,24 +10,22 @@ use crate::view::NodeView;
 impl<R: Replica> Model<R> {
     /// What the reads have returned, or `None` if a read has not ended yet.
     pub fn reads(&self, state: &[u32]) -> Option<Vec<ReadResult>> {
-        let has_read = |client: usize| {
+        let has_finished_reading = |client: usize| {
             let local = self.client_states.get(state[self.node_count + client]);
             local.has_ended(self.environment.steps_to_last_read(ClientId(client as u8)))
         };
         let history = || self.histories.get(state[self.slot(Slot::History)]);
-        ((0..self.client_count).all(has_read)).then(|| self.checker.reads(history()))
+        ((0..self.client_count).all(has_finished_reading)).then(|| self.checker.reads(history()))
     }
 
     /// What the replicas store, if the state is quiescent: only a fault could still change it.
     pub fn finals(&self, state: &[u32]) -> Option<Vec<FinalValue>> {
-        let (nodes, rest) = state.split_at(self.node_count);
+        let (nodes, clients) = state[..self.process_count()].split_at(self.node_count);
         let is_quiescent = state[self.slot(Slot::Network)] == EMPTY_NETWORK
-            && rest[..self.client_count]
-                .iter()
-                .all(|it| *it == self.finished_client)
+            && clients.iter().all(|client| *client == self.finished_client)
             && nodes
                 .iter()
-                .all(|it| self.node_states.get(*it).unapplied_partitions() == 0)
+                .all(|node| self.node_states.get(*node).unapplied_partitions() == 0)
             && self
                 .processes()
                 .all(|process| self.next_deadline(state, process).is_none());

@@ -10,7 +10,7 @@ use crate::explore::symmetry::{IdKind, ProcessPair};
 use crate::primitives::ids::Place;
 use crate::protocol::Replica;
 
-/// The facts about a local state that decide which actions are enabled. A permutation must preserve them.
+/// The properties of a local state that decide which actions are enabled. A permutation must preserve them.
 #[derive(PartialEq)]
 enum Guards {
     Node {

@@ -1,7 +1,8 @@
-//! Grades a scenario against the goal of an exercise. The quorum rule decides if it can, and otherwise the [`FixJudge`] does.
+//! Grades a scenario against the goal of an exercise. The quorum rule (W + R > N) decides where it applies, and the
+//! [`FixJudge`] decides the rest.
 //!
-//! An exercise may allow no complete cure, as one that asks for a long enough wait does. So a flaw that only the further trials
-//! show counts if an alternative does better: the exercise's own answer or, without one, other values of its knobs.
+//! Some exercises have no perfect solution, such as one that asks for a long enough wait. So a *flaw* that only the judge's extra
+//! trials show counts only if an alternative does better: the exercise's own answer or, without one, other values of its knobs.
 
 use std::fmt;
 use std::sync::Arc;
@@ -20,9 +21,9 @@ use crate::promise::Promise;
 use crate::scenario::{Goal, Scenario};
 
 /// The most alternatives that are tried.
-const ALTERNATIVES: usize = 200;
+const ALTERNATIVES_MAX: usize = 200;
 
-/// What shows that a goal is missed, if it is not the goal's own runs.
+/// Evidence that a goal is missed, other than the runs that the goal itself asks for.
 #[derive(Clone, Copy, Debug, PartialEq)]
 #[non_exhaustive]
 pub enum Refutation {
@@ -45,13 +46,13 @@ pub enum Refutation {
     /// Runs in which delays vary more.
     #[non_exhaustive]
     MoreJitter {
-        /// Their `jitter`.
+        /// The `jitter` of these runs.
         jitter: f64,
     },
     /// Runs in which things happen at other times.
     #[non_exhaustive]
     OtherTiming {
-        /// These times.
+        /// The timing of these runs.
         timing: Timing,
     },
     /// No write succeeds, or none after the first fault.
@@ -70,7 +71,7 @@ impl Refutation {
 }
 
 /// How a goal is missed, and what shows it.
-pub(super) type GoalFailure = (AttemptOutcome, Option<Refutation>);
+pub(super) type GoalMiss = (AttemptOutcome, Option<Refutation>);
 /// A result or, as `Err`, the task that has to run first. So `?` suspends a computation, which starts again after that task.
 pub(super) type Pending<T> = Result<T, Task>;
 
@@ -78,13 +79,15 @@ pub(super) type Pending<T> = Result<T, Task>;
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Grade {
     Fails,
+    /// The goal is kept only because requests fail.
     Unavailable,
+    /// The goal is kept only with the exercise's own timing.
     Luck,
     Holds,
 }
 
 impl Grade {
-    fn of(miss: Option<&GoalFailure>) -> Grade {
+    fn of(miss: Option<&GoalMiss>) -> Grade {
         match miss {
             None => Grade::Holds,
             Some((_, Some(Refutation::OtherTiming { .. } | Refutation::MoreJitter { .. }))) => {
@@ -99,21 +102,21 @@ impl Grade {
 pub(super) struct Grader {
     pub judge: FixJudge,
     goal: Goal,
-    /// Those that have no grade yet, the next one last.
+    /// The alternative solutions that have no grade yet, the next one last.
     alternatives: Vec<Changes>,
-    /// The best grade of the others.
-    best: Grade,
+    /// The best grade of the alternatives so far.
+    best_grade: Grade,
 }
 
 impl Grader {
     pub fn new(exercise: &Arc<Scenario>, goal: &Goal) -> Self {
         let mut alternatives = if goal.answer.is_empty() {
-            OpenSettings::named(exercise).ways(ALTERNATIVES)
+            OpenSettings::named(exercise).combinations(ALTERNATIVES_MAX)
         } else {
             vec![goal.answer.clone()]
         };
         alternatives.reverse();
-        // The lowest number that works is a question about the story's own times.
+        // The lowest value that works depends on the story's own timing, so such a goal gets no other timings.
         let budget = Budget {
             retimes: goal.least.is_empty(),
             ..Budget::EXERCISE
@@ -122,23 +125,22 @@ impl Grader {
             judge: FixJudge::new(exercise, exercise.seed, budget),
             goal: goal.clone(),
             alternatives,
-            best: Grade::Fails,
+            best_grade: Grade::Fails,
         }
     }
 
     /// How a scenario misses the goal; `None` if it reaches it.
-    pub fn miss(&mut self, scenario: &Arc<Scenario>) -> Pending<Option<GoalFailure>> {
+    pub fn miss(&mut self, scenario: &Arc<Scenario>) -> Pending<Option<GoalMiss>> {
         let flaw = self.flaw(scenario)?;
         let grade = Grade::of(flaw.as_ref());
-        while matches!(grade, Grade::Unavailable | Grade::Luck) && self.best <= grade {
+        while matches!(grade, Grade::Unavailable | Grade::Luck) && self.best_grade <= grade {
             let Some(changes) = self.alternatives.last_mut() else {
                 // The flaw is excused, but a seed that fails is not.
                 return self.counterexample(scenario);
             };
             if let Some(other) = open::changed(self.judge.story(), changes) {
-                self.best = self
-                    .best
-                    .max(Grade::of(self.flaw(&Arc::new(other))?.as_ref()));
+                let other_grade = Grade::of(self.flaw(&Arc::new(other))?.as_ref());
+                self.best_grade = self.best_grade.max(other_grade);
             }
             self.alternatives.pop();
         }
@@ -146,19 +148,19 @@ impl Grader {
     }
 
     /// Looks for a seed that misses the goal. A visitor can open that run, so it is the best refutation.
-    pub fn counterexample(&mut self, scenario: &Arc<Scenario>) -> Pending<Option<GoalFailure>> {
+    pub fn counterexample(&mut self, scenario: &Arc<Scenario>) -> Pending<Option<GoalMiss>> {
         let case = self.judge.add(Arc::clone(scenario));
         let next = self.judge.next_task(case, None, Depth::Seeds);
-        let seeds = self.judge.cases[case].trials.seeds();
-        let runs = seeds.len() as u32;
+        let sample = self.judge.cases[case].trials.plain_runs();
+        let runs = sample.len() as u32;
         // If some stale reads are allowed, their average counts, and not the luck of the first runs.
-        let of_runs = if next.is_some() {
+        let run_count = if next.is_some() {
             Budget::EXERCISE.seeds
         } else {
             runs.into()
         };
-        match failure(seeds, &self.goal, of_runs) {
-            Some(failure) => Ok(Some((failure, Some(Refutation::MoreRuns { runs })))),
+        match goal_miss(sample, &self.goal, run_count) {
+            Some(outcome) => Ok(Some((outcome, Some(Refutation::MoreRuns { runs })))),
             None => next.map_or(Ok(None), Err),
         }
     }
@@ -173,7 +175,7 @@ impl Grader {
                 let case = self.judge.add(Arc::clone(solution));
                 let mut harms = self.goal.keep.iter().map(|promise| Some(*promise));
                 let (timing, ..) =
-                    harms.find_map(|it| self.judge.judgement(case, it).recurrence())?;
+                    harms.find_map(|harm| self.judge.judgement(case, harm).recurrence())?;
                 Some(Refutation::of_timing(timing, solution))
             }
             Grade::Fails | Grade::Holds => None,
@@ -181,106 +183,86 @@ impl Grader {
     }
 
     /// The worst that can be said of a scenario, whether or not an alternative does better.
-    fn flaw(&mut self, scenario: &Arc<Scenario>) -> Pending<Option<GoalFailure>> {
+    fn flaw(&mut self, scenario: &Arc<Scenario>) -> Pending<Option<GoalMiss>> {
         if let Some(Gap { w, r, promise }) = overlap::gap(scenario, &self.goal) {
-            let by_theory =
-                promise.map_or(AttemptOutcome::Stale { reads: 0, seed: 0 }, |promise| {
-                    AttemptOutcome::Broken {
-                        promise,
-                        runs: 0,
-                        seed: 0,
-                    }
-                });
-            return Ok(Some((
-                by_theory,
-                Some(Refutation::NoOverlap {
-                    w,
-                    r,
-                    n: scenario.structure.copies,
-                }),
-            )));
+            let n = scenario.structure.copies;
+            let outcome = match promise {
+                Some(promise) => AttemptOutcome::Broken {
+                    promise,
+                    runs: 0,
+                    seed: 0,
+                },
+                None => AttemptOutcome::Stale { reads: 0, seed: 0 },
+            };
+            return Ok(Some((outcome, Some(Refutation::NoOverlap { w, r, n }))));
         }
         let mut flaws = Vec::new();
-        let stale_reads = self.goal.stale_reads.map(|_| None);
-        for promise in self
-            .goal
-            .keep
-            .clone()
-            .into_iter()
-            .map(Some)
-            .chain(stale_reads)
-        {
-            flaws.extend(self.flaw_for(scenario, promise)?);
+        let promises = self.goal.keep.clone().into_iter().map(Some);
+        let stale_reads: Option<Harm> = self.goal.stale_reads.map(|_| None);
+        for harm in promises.chain(stale_reads) {
+            flaws.extend(self.flaw_for(scenario, harm)?);
         }
         if flaws.is_empty() && !overlap::proves(scenario, &self.goal) {
             return self.counterexample(scenario);
         }
-        Ok(flaws.into_iter().min_by_key(|it| Grade::of(Some(it))))
+        Ok(flaws.into_iter().min_by_key(|flaw| Grade::of(Some(flaw))))
     }
 
     /// The judge's objection for one promise or, with `None`, for stale reads.
-    fn flaw_for(
-        &mut self,
-        scenario: &Arc<Scenario>,
-        promise: Option<Promise>,
-    ) -> Pending<Option<GoalFailure>> {
-        let (case, harm): (_, Harm) = (self.judge.add(Arc::clone(scenario)), promise);
+    fn flaw_for(&mut self, scenario: &Arc<Scenario>, harm: Harm) -> Pending<Option<GoalMiss>> {
+        let case = self.judge.add(Arc::clone(scenario));
         // An allowance of stale reads is meant for the story's own times.
         let needs_trials = harm.is_some()
             || self.goal.stale_reads == Some(0) && !overlap::proves(scenario, &self.goal);
-        if let Some(task) = self.judge.next_task(
-            case,
-            harm,
-            if needs_trials {
-                Depth::Verdict
-            } else {
-                Depth::Cost
-            },
-        ) {
+        let depth = if needs_trials {
+            Depth::Verdict
+        } else {
+            Depth::Cost
+        };
+        if let Some(task) = self.judge.next_task(case, harm, depth) {
             return Err(task);
         }
-        let (judgement, promise) = (
-            self.judge.judgement(case, harm),
-            promise.unwrap_or(Promise::Linearizable),
-        );
-        let seeds = judgement.case.trials.seeds();
+        let judgement = self.judge.judgement(case, harm);
+        let promise = harm.unwrap_or(Promise::Linearizable);
+        let plain_runs = judgement.case.trials.plain_runs();
         // The story's own requests fail, and not only because they come at a bad moment.
-        let is_out = |kind| {
-            seeds.availability.fails_all(kind)
+        let is_unavailable = |kind| {
+            plain_runs.availability.fails_all(kind)
                 && judgement
                     .availability()
-                    .is_none_or(|[_, it]| it.outages(kind).next().is_some())
+                    .is_none_or(|[_, after]| after.outages(kind).next().is_some())
         };
         // To wait for a replica that stays down is a price, and no flaw.
         let never_recovers =
             judgement.ends_writes() && judgement.outage().is_some_and(Faults::are_over);
         let untested = |why| Some((AttemptOutcome::Untested(promise), why));
-        Ok(match judgement.recurrence().filter(|_| needs_trials) {
-            _ if judgement.own_effect() == FixEffect::Broken => Some((
-                AttemptOutcome::Broken {
-                    promise,
-                    runs: 1,
-                    seed: self.judge.seed,
-                },
-                None,
-            )),
-            _ if needs_trials && judgement.breaks_under_a_seed() => {
-                return self.counterexample(scenario);
-            }
+        if judgement.own_effect() == FixEffect::Broken {
+            let outcome = AttemptOutcome::Broken {
+                promise,
+                runs: 1,
+                seed: self.judge.seed,
+            };
+            return Ok(Some((outcome, None)));
+        }
+        if needs_trials && judgement.breaks_under_a_seed() {
+            return self.counterexample(scenario);
+        }
+        let recurrence = needs_trials.then(|| judgement.recurrence()).flatten();
+        Ok(match recurrence {
             None if !judgement.is_tested() || judgement.has_stopped() => untested(None),
-            _ if is_out(WRITES) || never_recovers => untested(Some(Refutation::NoWrites)),
-            _ if is_out(READS) => untested(Some(Refutation::NoReads)),
+            _ if is_unavailable(WRITES) || never_recovers => untested(Some(Refutation::NoWrites)),
+            _ if is_unavailable(READS) => untested(Some(Refutation::NoReads)),
             Some((timing, runs, _)) => {
                 let why = Refutation::of_timing(timing, scenario);
-                failure(runs, &self.goal, 0).map(|it| (it, Some(why)))
+                goal_miss(runs, &self.goal, 0).map(|outcome| (outcome, Some(why)))
             }
             None => None,
         })
     }
 }
 
-/// How runs miss a goal. Their stale reads are spread over `of_runs` runs.
-pub(super) fn failure(sample: &Sample, goal: &Goal, of_runs: u64) -> Option<AttemptOutcome> {
+/// How a sample misses a goal, if it does. Its stale reads are averaged over `run_count` runs.
+pub(super) fn goal_miss(sample: &Sample, goal: &Goal, run_count: u64) -> Option<AttemptOutcome> {
     for promise in goal.keep.iter().copied() {
         if let Some(seed) = sample.standings(promise).position(|(_, broken)| broken) {
             let (runs, seed) = (sample.broken(promise) as u32, seed as u64);
@@ -291,12 +273,9 @@ pub(super) fn failure(sample: &Sample, goal: &Goal, of_runs: u64) -> Option<Atte
             });
         }
     }
-    let (most, (reads, seed)) = (u64::from(goal.stale_reads?), sample.stale_reads());
-    let is_over = u64::from(reads) * u64::from(goal.seeds) > most * of_runs;
-    Some(AttemptOutcome::Stale {
-        reads,
-        seed: seed.filter(|_| is_over)?,
-    })
+    let (allowed, (reads, seed)) = (u64::from(goal.stale_reads?), sample.stale_reads());
+    let has_too_many = u64::from(reads) * u64::from(goal.seeds) > allowed * run_count;
+    has_too_many.then_some(AttemptOutcome::Stale { reads, seed: seed? })
 }
 
 /// Why the settings do not reach the goal, as a clause: "it fails if delays vary more".

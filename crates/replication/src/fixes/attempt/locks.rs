@@ -1,12 +1,13 @@
-//! What an exercise lets visitors change, and what they have changed.
+//! Which fields of an exercise are locked (visitors must not change them) or open, and which locked ones a visitor has changed.
 //!
+//! Fields are named by JSON pointers into the scenario's document.
 //! The values come from the exercise as its author wrote it. So it does not matter how a visitor got to another
 //! scenario: by a knob, a preset or an address.
 
 use serde_json::{Map, Value as Json, json};
 
 use super::from_the_start;
-use crate::fixes::differs;
+use crate::fixes::{differs, is_inside};
 use crate::scenario::{Scenario, fields, pointer};
 
 /// The parts of a document that hold settings. The other parts are the story.
@@ -14,12 +15,12 @@ const SETTINGS: [&str; 5] = ["/protocol", "/network", "/reads", "/writes", "/bac
 
 /// The fields of a document that change none of an attempt's runs.
 #[rustfmt::skip]
-const TOLD: [&str; 13] = [
+const IGNORED_FIELDS: [&str; 13] = [
     "title", "story", "chapter", "playground", "language", "narration", "expect", "seed", "knobs", "shown_as", "show_clocks", "show_logs", "$schema",
 ];
 
 /// If the first setting is open and changes, its knob may have to change the second one too.
-const FOLLOWS: [(&str, &str); 4] = [
+const DEPENDENT_SETTINGS: [(&str, &str); 4] = [
     ("/protocol/ack/mode", "/protocol/ack/timeout_ms"),
     ("/protocol/copies", "/protocol/nodes"),
     ("/protocol/nodes", "/protocol/copies"),
@@ -27,7 +28,7 @@ const FOLLOWS: [(&str, &str); 4] = [
 ];
 
 /// The second setting can overrule the first. So a list that locks the first locks both, unless the second is a knob.
-const OVERRULED: [(&str, &str); 4] = [
+const OVERRULING_SETTINGS: [(&str, &str); 4] = [
     ("/protocol/nodes", "/protocol/copies"),
     ("/protocol/copies", "/protocol/nodes"),
     ("/protocol/w", "/protocol/write_quorum"),
@@ -36,7 +37,7 @@ const OVERRULED: [(&str, &str); 4] = [
 
 /// The fields of an exercise that must stay as they are.
 ///
-/// For each field, the nearest listed pointer around it decides. If a pointer is both locked and open, it is locked.
+/// For each field, the longest listed pointer that contains it decides. If a pointer is both locked and open, it is locked.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[doc(hidden)]
 pub struct Locks {
@@ -55,9 +56,11 @@ impl Locks {
             Json::Bool(true) => {}
             Json::Array(listed) if !listed.is_empty() => {
                 locked.extend(listed.iter().filter_map(Json::as_str).map(str::to_owned));
-                for (first, second) in OVERRULED {
-                    if listed.contains(&json!(first)) && !open.iter().any(|it| it == second) {
-                        locked.push(second.to_owned());
+                for (setting, overruling) in OVERRULING_SETTINGS {
+                    if listed.contains(&json!(setting))
+                        && !open.iter().any(|pointer| pointer == overruling)
+                    {
+                        locked.push(overruling.to_owned());
                     }
                 }
                 open.extend(SETTINGS.map(str::to_owned));
@@ -69,8 +72,9 @@ impl Locks {
 
     /// Whether a change of these fields, all at once, may change a locked one.
     pub fn forbid(&self, pointers: &[String]) -> bool {
-        let holds_a_lock = |pointer: &String| self.locked.iter().any(|it| is_inside(it, pointer));
-        pointers.iter().any(holds_a_lock) || !self.among(pointers).is_empty()
+        let contains_lock =
+            |pointer: &String| self.locked.iter().any(|lock| is_inside(lock, pointer));
+        pointers.iter().any(contains_lock) || !self.locked_among(pointers).is_empty()
     }
 
     /// The first locked pointer that leads to nothing in the exercise, so that it is probably a mistake.
@@ -83,54 +87,55 @@ impl Locks {
     }
 
     /// The fields where a scenario differs from the exercise although they are locked.
-    pub fn changed(&self, exercise: &Scenario, tried: &Scenario) -> Vec<String> {
-        let normalised = |it: &Scenario| from_the_start(it).unwrap_or_else(|_| it.clone());
-        let (exercise, mut tried) = (&normalised(exercise), normalised(tried));
-        let [before, after] = comparable(exercise, &tried).map(|it| self.without_open_sets(it));
+    pub fn changed(&self, exercise: &Scenario, attempt: &Scenario) -> Vec<String> {
+        let normalised =
+            |scenario: &Scenario| from_the_start(scenario).unwrap_or_else(|_| scenario.clone());
+        let (exercise, mut attempt) = (&normalised(exercise), normalised(attempt));
+        let [before, after] = comparable_documents(exercise, &attempt)
+            .map(|document| self.without_open_sets(document));
         let mut changed = differences(&before, &after, "");
         // A change of a whole list or object may change a locked field inside it.
         for pointer in &self.locked {
-            let is_replaced = changed.iter().any(|around| is_inside(pointer, around));
+            let is_replaced = changed.iter().any(|parent| is_inside(pointer, parent));
             if is_replaced && !changed.contains(pointer) {
-                changed.extend(differences(
-                    at(&before, pointer),
-                    at(&after, pointer),
-                    pointer,
-                ));
+                let (old, new) = (field_at(&before, pointer), field_at(&after, pointer));
+                changed.extend(differences(old, new, pointer));
             }
         }
-        let mut locked = self.among(&changed);
+        let mut locked = self.locked_among(&changed);
         // With a real system's timeouts, the page makes a run longer, so that its failover fits.
-        if exercise.settings.options.long_timeouts && tried.limits.time > exercise.limits.time {
+        if exercise.settings.options.long_timeouts && attempt.limits.time > exercise.limits.time {
             locked.retain(|pointer| pointer != "/limits/time_ms");
         }
         // A default that is written out is no change. Neither is a setting of a mode that is not in use.
-        locked.retain(|pointer| match put_back(exercise, &tried, pointer) {
-            Some(back) if !differs(&back, &tried) => {
-                tried = back;
-                false
-            }
-            _ => true,
-        });
+        locked.retain(
+            |pointer| match restore_setting(exercise, &attempt, pointer) {
+                Some(restored) if !differs(&restored, &attempt) => {
+                    attempt = restored;
+                    false
+                }
+                _ => true,
+            },
+        );
         locked
     }
 
     /// Which of these fields are locked, if they change together.
-    fn among(&self, changed: &[String]) -> Vec<String> {
-        let mut wider = self.clone();
-        for (first, second) in FOLLOWS {
-            if changed.iter().any(|pointer| pointer == first) && !self.is_locked(first) {
-                wider.open.push(second.to_owned());
+    fn locked_among(&self, changed: &[String]) -> Vec<String> {
+        let mut relaxed = self.clone();
+        for (setting, dependent) in DEPENDENT_SETTINGS {
+            if changed.iter().any(|pointer| pointer == setting) && !self.is_locked(setting) {
+                relaxed.open.push(dependent.to_owned());
             }
         }
-        let locked = changed.iter().filter(|pointer| wider.is_locked(pointer));
+        let locked = changed.iter().filter(|pointer| relaxed.is_locked(pointer));
         locked.cloned().collect()
     }
 
     fn is_locked(&self, pointer: &str) -> bool {
         let nearest = |pointers: &[String]| {
-            let around = pointers.iter().filter(|around| is_inside(pointer, around));
-            around.map(String::len).max()
+            let parents = pointers.iter().filter(|parent| is_inside(pointer, parent));
+            parents.map(String::len).max()
         };
         nearest(&self.locked) >= nearest(&self.open)
     }
@@ -152,25 +157,22 @@ impl Locks {
 #[doc(hidden)]
 pub fn differences(before: &Json, after: &Json, pointer: &str) -> Vec<String> {
     // `true` and `null` stand for an object with its defaults, or for none.
-    let may_be_object = |it: &Json| it.is_object() || it.is_null() || *it == true;
+    let may_be_object = |json: &Json| json.is_object() || json.is_null() || *json == true;
     let inside = |name: &str, before, after| {
-        differences(
-            before,
-            after,
-            &format!("{pointer}/{}", pointer::escaped(name)),
-        )
+        let child = format!("{pointer}/{}", pointer::escaped(name));
+        differences(before, after, &child)
     };
     match (before, after) {
         _ if before == after => Vec::new(),
-        (Json::Number(one), Json::Number(other)) if one.as_f64() == other.as_f64() => Vec::new(),
+        (Json::Number(old), Json::Number(new)) if old.as_f64() == new.as_f64() => Vec::new(),
         (Json::Array(old), Json::Array(new)) if old.len() == new.len() => {
             let pairs = old.iter().zip(new).enumerate();
-            let found = pairs.flat_map(|(at, (old, new))| inside(&at.to_string(), old, new));
+            let found = pairs.flat_map(|(index, (old, new))| inside(&index.to_string(), old, new));
             found.collect()
         }
         _ if may_be_object(before) && may_be_object(after) => {
             let [old, new] =
-                [before, after].map(|it| it.as_object().into_iter().flat_map(Map::keys));
+                [before, after].map(|json| json.as_object().into_iter().flat_map(Map::keys));
             let names = old.chain(new.filter(|name| before.get(name).is_none()));
             let found = names.flat_map(|name| inside(name, &before[name], &after[name]));
             let found: Vec<String> = found.collect();
@@ -184,21 +186,22 @@ pub fn differences(before: &Json, after: &Json, pointer: &str) -> Vec<String> {
     }
 }
 
-/// The documents of an exercise and of a try, without what the page changes by itself when a visitor changes anything.
-pub(super) fn comparable(exercise: &Scenario, tried: &Scenario) -> [Json; 2] {
+/// The documents of an exercise and of an attempt, without what the page changes by itself when a visitor changes anything.
+pub(super) fn comparable_documents(exercise: &Scenario, attempt: &Scenario) -> [Json; 2] {
     // Another policy for reads overrules the replicas that the story's reads ask.
-    let policy = fields::READ_POLICY.written(&tried.document).cloned();
-    let overruled = policy.and_then(|it| exercise.with(fields::READ_POLICY.pointer, it).ok());
+    let policy = fields::READ_POLICY.written(&attempt.document).cloned();
+    let overruled =
+        policy.and_then(|policy| exercise.with(fields::READ_POLICY.pointer, policy).ok());
     let mut exercise = exercise.clone();
     for part in ["clients", "script"] {
         if let Some(overruled) = &overruled {
             exercise.document[part] = overruled.document[part].clone();
         }
     }
-    [exercise, tried.clone()].map(|mut scenario| {
+    [exercise, attempt.clone()].map(|mut scenario| {
         scenario.remove_step_lines();
         let mut document = scenario.document;
-        for name in TOLD {
+        for name in IGNORED_FIELDS {
             document[name] = Json::Null;
         }
         if document["script"].is_null() {
@@ -208,24 +211,18 @@ pub(super) fn comparable(exercise: &Scenario, tried: &Scenario) -> [Json; 2] {
     })
 }
 
-/// A try with one setting as the exercise has it; `None` if that is no setting, or does not fit.
-fn put_back(exercise: &Scenario, tried: &Scenario, pointer: &str) -> Option<Scenario> {
+/// An attempt with one setting as the exercise has it; `None` if that is no setting, or does not fit.
+fn restore_setting(exercise: &Scenario, attempt: &Scenario, pointer: &str) -> Option<Scenario> {
     SETTINGS.iter().find(|part| is_inside(pointer, part))?;
-    let mut document = tried.document.clone();
+    let mut document = attempt.document.clone();
     match exercise.document.pointer(pointer) {
         Some(value) => pointer::put(&mut document, pointer, value.clone()).ok()?,
         None => pointer::remove(&mut document, pointer),
     }
-    let is_back = at(&document, pointer) == at(&exercise.document, pointer);
-    Scenario::from_document(document).ok().filter(|_| is_back)
+    let is_restored = field_at(&document, pointer) == field_at(&exercise.document, pointer);
+    is_restored.then(|| Scenario::from_document(document).ok())?
 }
 
-fn at<'a>(document: &'a Json, pointer: &str) -> &'a Json {
+fn field_at<'a>(document: &'a Json, pointer: &str) -> &'a Json {
     document.pointer(pointer).unwrap_or(&Json::Null)
-}
-
-/// Whether a field is the other one, or inside it.
-pub(super) fn is_inside(pointer: &str, around: &str) -> bool {
-    let rest = pointer.strip_prefix(around);
-    rest.is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
 }

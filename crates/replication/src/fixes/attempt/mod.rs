@@ -19,7 +19,7 @@ use super::{Task, TaskResult};
 use crate::promise::Promise;
 use crate::scenario::{Scenario, ScenarioError};
 pub use grader::Refutation;
-use grader::{GoalFailure, Grader, Pending, failure};
+use grader::{GoalMiss, Grader, Pending, goal_miss};
 pub use locks::{Locks, differences};
 pub use solve::{Unsolved, solve, solve_with_flaw};
 
@@ -28,13 +28,15 @@ pub struct Attempt {
     scenario: Arc<Scenario>,
     /// The scenario with the settings that were changed during the run moved to its start.
     normalised: Arc<Scenario>,
-    /// The runs that were asked for, and how many these are.
+    /// The runs so far, among those that were asked for.
     sample: Sample,
+    /// How many runs were asked for.
     seeds: u64,
     grader: Option<Grader>,
     /// How many runs the grader has had.
     graded_runs: usize,
-    result: Pending<Option<GoalFailure>>,
+    /// The outcome, `None` without a goal, or the task that has to run first.
+    result: Pending<Option<GoalMiss>>,
     settings: Vec<(String, Json)>,
     locked: Vec<String>,
 }
@@ -76,19 +78,21 @@ impl Attempt {
         Self::start(&Arc::clone(&normalised), scenario, normalised, seeds)
     }
 
-    /// The same for a scenario that a visitor has made from an exercise. If it has changed what the exercise has
+    /// As [`Attempt::new`], for a scenario that a visitor has made from an exercise. If it has changed what the exercise has
     /// [`locked`](Attempt::locked), its runs are only counted, and it has no outcome.
     pub fn at(exercise: &Scenario, scenario: &Arc<Scenario>, seeds: Option<u32>) -> Self {
         let mut normalised = from_the_start(scenario).unwrap_or_else(|_| Scenario::clone(scenario));
         let seeds = seeds.or(normalised.goal.as_ref().map(|goal| goal.seeds));
-        let [before, after] = locks::comparable(exercise, &normalised);
+        let [before, after] = locks::comparable_documents(exercise, &normalised);
         let named = open::named(exercise).into_iter().map(str::to_owned);
         let pointers = named.chain(differences(&before, &after, ""));
         let with_value = |pointer: String| (pointer.clone(), open::value_at(&normalised, &pointer));
         // A map has each field once.
         let settings = Vec::from_iter(pointers.map(with_value).collect::<Map<String, Json>>());
         let mut locked = Vec::new();
-        if let Some(locks) = Locks::of(exercise).filter(|_| scenario.goal.is_some()) {
+        if scenario.goal.is_some()
+            && let Some(locks) = Locks::of(exercise)
+        {
             locked = locks.changed(exercise, scenario);
             let change = if locked.is_empty() {
                 // The grader takes its alternatives from `knobs`, which a URL can override.
@@ -98,15 +102,11 @@ impl Attempt {
             };
             normalised = change.unwrap_or(normalised);
         }
+        let exercise = Arc::new(exercise.clone());
         Attempt {
             settings,
             locked,
-            ..Self::start(
-                &Arc::new(exercise.clone()),
-                scenario,
-                Arc::new(normalised),
-                seeds,
-            )
+            ..Self::start(&exercise, scenario, Arc::new(normalised), seeds)
         }
     }
 
@@ -133,11 +133,9 @@ impl Attempt {
     }
 
     /// First the runs that were asked for, then the grader, and then each setting that should be as low as possible.
-    fn evaluate(&mut self) -> Pending<Option<GoalFailure>> {
-        let (scenario, seeds) = (
-            &self.normalised,
-            self.sample.next_seeds(self.seeds, u64::MAX) as u32,
-        );
+    fn evaluate(&mut self) -> Pending<Option<GoalMiss>> {
+        let scenario = &self.normalised;
+        let seeds = self.sample.next_seeds(self.seeds, u64::MAX) as u32;
         if seeds > 0 {
             return Err(Task {
                 scenario: Arc::clone(scenario),
@@ -148,17 +146,15 @@ impl Attempt {
         let (Some(grader), Some(goal)) = (&mut self.grader, &scenario.goal) else {
             return Ok(None);
         };
-        if let Some(failure) = failure(&self.sample, goal, Budget::EXERCISE.seeds) {
-            return Ok(Some((failure, None)));
+        if let Some(outcome) = goal_miss(&self.sample, goal, Budget::EXERCISE.seeds) {
+            return Ok(Some((outcome, None)));
         }
+        // A failing run is the best evidence, so one is looked for if there is only other evidence.
         match grader.miss(scenario)? {
             Some((by_theory, why @ Some(Refutation::NoOverlap { .. }))) => {
-                return Ok(Some((
-                    grader
-                        .counterexample(scenario)?
-                        .map_or(by_theory, |it| it.0),
-                    why,
-                )));
+                let counterexample = grader.counterexample(scenario)?;
+                let outcome = counterexample.map_or(by_theory, |(outcome, _)| outcome);
+                return Ok(Some((outcome, why)));
             }
             Some(
                 luck @ (_, Some(Refutation::OtherTiming { .. } | Refutation::MoreJitter { .. })),
@@ -167,7 +163,8 @@ impl Attempt {
             None => {}
         }
         for pointer in &goal.least {
-            if let Some(value) = whole_at(scenario, pointer).and_then(|it| it.checked_sub(1))
+            if let Some(value) =
+                integer_at(scenario, pointer).and_then(|value| value.checked_sub(1))
                 && let Ok(lower) = scenario.with_throughout(&[(pointer.clone(), value.into())])
                 && grader.miss(&Arc::new(lower))?.is_none()
             {
@@ -213,15 +210,12 @@ impl Attempt {
 
     /// How many runs were made or turned out not to be needed, and about how many may be needed.
     pub fn runs(&self) -> (usize, usize) {
-        let graded = self
-            .normalised
-            .goal
-            .as_ref()
-            .map_or(0, |goal| 1 + goal.least.len());
-        let most = self.seeds as usize + graded * 2 * Budget::EXERCISE.seeds as usize;
+        let goal = self.normalised.goal.as_ref();
+        let graded = goal.map_or(0, |goal| 1 + goal.least.len());
+        let total = self.seeds as usize + graded * 2 * Budget::EXERCISE.seeds as usize;
         match self.result {
-            Ok(_) => (most, most),
-            Err(_) => ((self.sample.len() + self.graded_runs).min(most - 1), most),
+            Ok(_) => (total, total),
+            Err(_) => ((self.sample.len() + self.graded_runs).min(total - 1), total),
         }
     }
 
@@ -230,7 +224,7 @@ impl Attempt {
         self.result.as_ref().err().cloned()
     }
 
-    /// Takes the result of the last task.
+    /// Adds the result of the last task.
     pub fn take(&mut self, result: TaskResult) {
         match (result, &mut self.grader, &self.result) {
             (TaskResult::Sample(sample), ..) if (self.sample.len() as u64) < self.seeds => {
@@ -238,28 +232,26 @@ impl Attempt {
             }
             (result, Some(grader), Err(task)) => {
                 self.graded_runs += task.seeds as usize;
-                grader.judge.take(result);
+                grader.judge.add_result(result);
             }
             _ => return,
         }
         self.result = self.evaluate();
     }
 
-    /// How it ended; `None` before the end, if there is no goal, or if a locked field differs.
+    /// How the attempt ended; `None` before the end, if there is no goal, or if a locked field differs.
     /// If there is a [`refutation`](Attempt::refutation), the numbers are about the runs that it names.
     pub fn outcome(&self) -> Option<AttemptOutcome> {
-        self.locked
-            .is_empty()
-            .then_some(self.result.clone().ok()??.0)
+        let (outcome, _) = self.result.clone().ok()??;
+        self.locked.is_empty().then_some(outcome)
     }
 
     /// What shows that the goal is missed, if it is not the runs of the [`sample`](Attempt::sample).
     pub fn refutation(&self) -> Option<Refutation> {
-        self.flaw()
-            .filter(|_| self.outcome() != Some(AttemptOutcome::Reached))
+        (self.outcome() != Some(AttemptOutcome::Reached)).then(|| self.flaw())?
     }
 
-    /// The same, and also the flaw of a solution, if the exercise allows no better one.
+    /// As [`Attempt::refutation`], and also the flaw of a solution, if the exercise allows no better one.
     #[doc(hidden)]
     pub fn flaw(&self) -> Option<Refutation> {
         self.result.clone().ok()??.1
@@ -282,7 +274,7 @@ impl Attempt {
 }
 
 /// The whole number at a JSON pointer, or its default.
-fn whole_at(scenario: &Scenario, pointer: &str) -> Option<u64> {
+fn integer_at(scenario: &Scenario, pointer: &str) -> Option<u64> {
     let number = open::value_at(scenario, pointer).as_f64()?;
     Some(number as u64).filter(|whole| *whole as f64 == number)
 }

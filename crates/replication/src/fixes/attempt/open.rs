@@ -1,8 +1,9 @@
-//! The settings that visitors may change in an exercise, and the ways to change them.
+//! The open settings of an exercise (those that visitors may change), and the combinations of values to try for them.
 
 use serde_json::{Value as Json, json};
 
-use super::locks::{Locks, is_inside};
+use super::locks::Locks;
+use crate::fixes::is_inside;
 use crate::scenario::Scenario;
 use crate::scenario::fields::{self, Control, Field, FieldForm};
 
@@ -11,20 +12,20 @@ pub(super) type Changes = Vec<(String, Json)>;
 
 /// The values for a number that has no slider of its own, and too many values to try them all.
 #[rustfmt::skip]
-const SCALE: [u32; 15] = [0, 1, 2, 5, 10, 20, 50, 100, 200, 500, 1000, 2000, 5000, 10_000, 60_000];
+const SAMPLE_VALUES: [u32; 15] = [0, 1, 2, 5, 10, 20, 50, 100, 200, 500, 1000, 2000, 5000, 10_000, 60_000];
 /// Whole numbers are all tried if they go no higher than this.
-const COUNTED_MAX: f64 = 32.0;
+const EXHAUSTIVE_MAX: f64 = 32.0;
 
 /// Open settings, each with the other values that it can have.
 pub(super) struct OpenSettings(Vec<(String, Vec<Json>)>);
 
 impl OpenSettings {
-    /// Those that the exercise names in `knobs` and `least`.
+    /// The settings that the exercise names in `knobs` and `least`.
     pub fn named(exercise: &Scenario) -> Self {
         Self::inside(exercise, &named(exercise))
     }
 
-    /// All that are not locked.
+    /// All settings that are not locked.
     pub fn all(exercise: &Scenario) -> Self {
         Self::inside(exercise, &[named(exercise), vec![""]].concat())
     }
@@ -34,8 +35,8 @@ impl OpenSettings {
         let mut open: Vec<(String, Vec<Json>)> = Vec::new();
         for parent in pointers {
             for (pointer, mut values) in settings_inside(exercise, parent) {
-                let now = value_at(exercise, &pointer);
-                values.retain(|value| *value != now);
+                let current = value_at(exercise, &pointer);
+                values.retain(|value| *value != current);
                 let is_locked = |locks: &Locks| locks.forbid(std::slice::from_ref(&pointer));
                 let is_new = open.iter().all(|(other, _)| *other != pointer);
                 if is_new && !values.is_empty() && !locks.as_ref().is_some_and(is_locked) {
@@ -46,31 +47,33 @@ impl OpenSettings {
         OpenSettings(open)
     }
 
-    /// Their JSON pointers.
+    /// The JSON pointers of the settings.
     pub fn pointers(&self) -> Vec<String> {
         self.0.iter().map(|(pointer, _)| pointer.clone()).collect()
     }
 
-    /// The first `most` ways to change them. Those with fewer changes come first.
-    pub fn ways(&self, most: usize) -> Vec<Changes> {
-        // Each way is followed by the number of the first setting that may still be added to it.
-        let mut ways: Vec<(Changes, usize)> = vec![(Vec::new(), 0)];
+    /// The first `max` combinations of changes, breadth first: those with fewer changes come first.
+    pub fn combinations(&self, max: usize) -> Vec<Changes> {
+        // Each combination comes with the index of the first setting that may still be added to it.
+        let mut queue: Vec<(Changes, usize)> = vec![(Vec::new(), 0)];
         let mut next = 0;
-        while let Some((way, first)) = ways.get(next).filter(|_| ways.len() <= most).cloned() {
-            for (number, (pointer, values)) in self.0.iter().enumerate().skip(first) {
-                let with = |value: &Json| [&*way, &[(pointer.clone(), value.clone())]].concat();
-                ways.extend(values.iter().map(|value| (with(value), number + 1)));
+        while queue.len() <= max
+            && let Some((changes, first)) = queue.get(next).cloned()
+        {
+            for (index, (pointer, values)) in self.0.iter().enumerate().skip(first) {
+                let with = |value: &Json| [&*changes, &[(pointer.clone(), value.clone())]].concat();
+                queue.extend(values.iter().map(|value| (with(value), index + 1)));
             }
             next += 1;
         }
-        let ways = ways.into_iter().skip(1).take(most);
-        ways.map(|(way, _)| way).collect()
+        let queue = queue.into_iter().skip(1).take(max);
+        queue.map(|(changes, _)| changes).collect()
     }
 }
 
 /// The exercise with these changes; `None` if they do not fit it.
 pub(super) fn changed(exercise: &Scenario, changes: &mut Changes) -> Option<Scenario> {
-    // As on the page, more copies bring their nodes along.
+    // As on the page, raising the number of copies also raises the number of nodes.
     let number = |field: &Field| {
         let change = changes.iter().find(|(pointer, _)| pointer == field.pointer);
         change.and_then(|(_, value)| value.as_u64())
@@ -85,8 +88,9 @@ pub(super) fn changed(exercise: &Scenario, changes: &mut Changes) -> Option<Scen
 
 /// The fields that an exercise asks visitors to change.
 pub(super) fn named(exercise: &Scenario) -> Vec<&str> {
-    let least = exercise.goal.iter().flat_map(|goal| &goal.least);
-    least.chain(&exercise.knobs).map(String::as_str).collect()
+    let minimised = exercise.goal.iter().flat_map(|goal| &goal.least);
+    let pointers = minimised.chain(&exercise.knobs);
+    pointers.map(String::as_str).collect()
 }
 
 /// The value at a JSON pointer, or its default if the document leaves it out; `null` if it has none.
@@ -112,7 +116,7 @@ pub(super) fn value_at(scenario: &Scenario, pointer: &str) -> Json {
 fn settings_inside(exercise: &Scenario, pointer: &str) -> Vec<(String, Vec<Json>)> {
     let declared = fields::settings()
         .filter(|field| is_inside(field.pointer, pointer) && field.is_for(exercise.structure.kind));
-    let declared = declared.map(|field| (field.pointer.to_owned(), values_of(field)));
+    let declared = declared.map(|field| (field.pointer.to_owned(), field_values(field)));
     let declared: Vec<_> = declared.collect();
     let form = match exercise.document.pointer(pointer) {
         _ if !declared.is_empty() => return declared,
@@ -120,11 +124,11 @@ fn settings_inside(exercise: &Scenario, pointer: &str) -> Vec<(String, Vec<Json>
         Some(Json::Number(_)) => FieldForm::Number(0.0, f64::MAX),
         _ => return Vec::new(),
     };
-    vec![(pointer.to_owned(), values_in(form))]
+    vec![(pointer.to_owned(), form_values(form))]
 }
 
-fn values_of(field: &Field) -> Vec<Json> {
-    let knob = fields::knobs().find(|(of, _)| of.pointer == field.pointer);
+fn field_values(field: &Field) -> Vec<Json> {
+    let knob = fields::knobs().find(|(other, _)| other.pointer == field.pointer);
     let steps = field.unit.steps();
     match knob.map(|(_, knob)| (knob.control, knob.off)) {
         Some((Control::Absent, _)) => Vec::new(),
@@ -136,26 +140,26 @@ fn values_of(field: &Field) -> Vec<Json> {
             };
             positions.iter().map(value).collect()
         }
-        _ => values_in(field.form),
+        _ => form_values(field.form),
     }
 }
 
-fn values_in(form: FieldForm) -> Vec<Json> {
+fn form_values(form: FieldForm) -> Vec<Json> {
     match form {
         FieldForm::Flag => vec![true.into(), false.into()],
         FieldForm::Choice(names) => names.iter().map(|name| json!(name)).collect(),
-        FieldForm::Whole(least, most) if most <= COUNTED_MAX => {
-            (least as u32..=most as u32).map(Json::from).collect()
+        FieldForm::Whole(min, max) if max <= EXHAUSTIVE_MAX => {
+            (min as u32..=max as u32).map(Json::from).collect()
         }
-        FieldForm::Whole(least, most) | FieldForm::Number(least, most) => {
-            let fits = |value: &u32| (least..=most).contains(&f64::from(*value));
-            SCALE.into_iter().filter(fits).map(Json::from).collect()
+        FieldForm::Whole(min, max) | FieldForm::Number(min, max) => {
+            let fits = |value: &u32| (min..=max).contains(&f64::from(*value));
+            Vec::from_iter(SAMPLE_VALUES.into_iter().filter(fits).map(Json::from))
         }
         // The names of quorums only repeat their numbers.
         FieldForm::Either([number @ FieldForm::Whole(..), FieldForm::Choice(_)]) => {
-            values_in(*number)
+            form_values(*number)
         }
-        FieldForm::Either(forms) => forms.iter().copied().flat_map(values_in).collect(),
+        FieldForm::Either(forms) => forms.iter().copied().flat_map(form_values).collect(),
         _ => Vec::new(),
     }
 }

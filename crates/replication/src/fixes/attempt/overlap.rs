@@ -20,7 +20,7 @@ pub(super) struct Gap {
 
 /// What a client does with one key.
 #[derive(Default)]
-struct Uses {
+struct KeyAccess {
     /// The lowest W of its writes, and the lowest R of its reads.
     w: Option<u8>,
     r: Option<u8>,
@@ -31,38 +31,36 @@ struct Uses {
 /// Why the quorums can't reach the goal; `None` if the rule does not say that. It applies only to exercises that ask
 /// for W or R. Others may rely on something else, such as a repair that has enough time.
 pub(super) fn gap(scenario: &Scenario, goal: &Goal) -> Option<Gap> {
-    let answered = goal.answer.iter().map(|(pointer, _)| pointer);
-    let knobs = scenario.knobs.iter().filter(|_| goal.answer.is_empty());
-    let mut asked = goal.least.iter().chain(answered).chain(knobs);
-    if !counts_copies(scenario)
-        || !asked.any(|pointer| pointer.ends_with("/w") || pointer.ends_with("/r"))
+    let answer = goal.answer.iter().map(|(pointer, _)| pointer);
+    let knobs = goal.answer.is_empty().then_some(&scenario.knobs);
+    let mut pointers = (goal.least.iter().chain(answer)).chain(knobs.into_iter().flatten());
+    if !has_fixed_quorums(scenario)
+        || !pointers.any(|pointer| pointer.ends_with("/w") || pointer.ends_with("/r"))
     {
         return None;
     }
     let structure = &scenario.structure;
     // Such a client may always find its writes, and what it saw, on the copy that coordinates its requests.
-    let stays = structure.coordinator == Coordinator::Node
+    let is_sticky = structure.coordinator == Coordinator::Node
         && match scenario.settings.reads {
             ReadPolicy::Sticky => true,
             ReadPolicy::Nearest => structure.regions > 1,
             _ => false,
         };
     let no_stale_reads = (goal.stale_reads == Some(0)).then_some(None);
-    let wanted = goal.keep.iter().copied().map(Some).chain(no_stale_reads);
+    let harms = goal.keep.iter().copied().map(Some).chain(no_stale_reads);
     for key in (0..structure.keys).map(KeyId) {
         let clients = 0..scenario.clients.len();
-        let all: Vec<Uses> = clients.map(|client| uses(scenario, client, key)).collect();
-        for (writer, w) in all
-            .iter()
-            .enumerate()
-            .filter_map(|(at, uses)| Some((at, uses.w?)))
-        {
-            for (reader, uses) in all.iter().enumerate() {
-                let Some(r) = uses.r.filter(|r| w + r <= structure.copies) else {
+        let accesses = Vec::from_iter(clients.map(|client| key_access(scenario, client, key)));
+        for (writer, access) in accesses.iter().enumerate() {
+            let Some(w) = access.w else { continue };
+            for (reader, access) in accesses.iter().enumerate() {
+                let Some(r) = access.r.filter(|r| w + r <= structure.copies) else {
                     continue;
                 };
-                let misses_own = reader == writer && uses.reads_after_writing && !stays;
-                let goes_back = uses.reads_twice && !stays && (reader != writer || misses_own);
+                let misses_own = reader == writer && access.reads_after_writing && !is_sticky;
+                let goes_back =
+                    access.reads_twice && !is_sticky && (reader != writer || misses_own);
                 let can_break = |promise: &Option<Promise>| match promise {
                     None | Some(Promise::Linearizable) => misses_own || reader != writer,
                     Some(Promise::ReadYourWrites) => misses_own,
@@ -70,7 +68,7 @@ pub(super) fn gap(scenario: &Scenario, goal: &Goal) -> Option<Gap> {
                     Some(Promise::Causal) => misses_own || goes_back,
                     Some(_) => false,
                 };
-                if let Some(promise) = wanted.clone().find(can_break) {
+                if let Some(promise) = harms.clone().find(can_break) {
                     return Some(Gap { w, r, promise });
                 }
             }
@@ -83,12 +81,12 @@ pub(super) fn gap(scenario: &Scenario, goal: &Goal) -> Option<Gap> {
 pub(super) fn proves(scenario: &Scenario, goal: &Goal) -> bool {
     let (structure, settings) = (&scenario.structure, &scenario.settings);
     let overlaps = |key| {
-        let all = || (0..scenario.clients.len()).map(|client| uses(scenario, client, key));
-        let w = all().filter_map(|uses| uses.w).min();
-        let r = all().filter_map(|uses| uses.r).min();
+        let all = || (0..scenario.clients.len()).map(|client| key_access(scenario, client, key));
+        let w = all().filter_map(|access| access.w).min();
+        let r = all().filter_map(|access| access.r).min();
         w.zip(r).is_none_or(|(w, r)| w + r > structure.copies)
     };
-    counts_copies(scenario)
+    has_fixed_quorums(scenario)
         && goal.keep.is_empty()
         && scenario.script.is_empty()
         && !scenario
@@ -100,7 +98,7 @@ pub(super) fn proves(scenario: &Scenario, goal: &Goal) -> bool {
 }
 
 /// Whether requests wait for W or R of any copies, with the same numbers from start to end.
-fn counts_copies(scenario: &Scenario) -> bool {
+fn has_fixed_quorums(scenario: &Scenario) -> bool {
     let first = &scenario.settings;
     let later = scenario
         .script
@@ -110,25 +108,27 @@ fn counts_copies(scenario: &Scenario) -> bool {
             _ => None,
         });
     scenario.structure.kind == ProtocolKind::Leaderless
-        && [first].into_iter().chain(later).all(|of| {
-            (of.write_quorum, of.read_quorum, of.w, of.r)
+        && [first].into_iter().chain(later).all(|other| {
+            (other.write_quorum, other.read_quorum, other.w, other.r)
                 == (QuorumScope::All, QuorumScope::All, first.w, first.r)
         })
 }
 
-fn uses(scenario: &Scenario, client: usize, key: KeyId) -> Uses {
-    let (settings, mut uses) = (&scenario.settings, Uses::default());
-    let mut does = |operation: ClientOperation, own: Option<u8>| {
-        let lowest =
-            |so_far: Option<u8>, usual| Some(own.unwrap_or(usual).min(so_far.unwrap_or(u8::MAX)));
+fn key_access(scenario: &Scenario, client: usize, key: KeyId) -> KeyAccess {
+    let (settings, mut access) = (&scenario.settings, KeyAccess::default());
+    let mut record = |operation: ClientOperation, own_quorum: Option<u8>| {
+        let lowest = |so_far: Option<u8>, default_quorum| {
+            let quorum = own_quorum.unwrap_or(default_quorum);
+            Some(quorum.min(so_far.unwrap_or(u8::MAX)))
+        };
         match operation {
             ClientOperation::Write(written, _) if written == key => {
-                uses.w = lowest(uses.w, settings.w)
+                access.w = lowest(access.w, settings.w)
             }
             ClientOperation::Read(keys) if keys.contains(key) => {
-                uses.reads_after_writing |= uses.w.is_some();
-                uses.reads_twice |= uses.r.is_some();
-                uses.r = lowest(uses.r, settings.r);
+                access.reads_after_writing |= access.w.is_some();
+                access.reads_twice |= access.r.is_some();
+                access.r = lowest(access.r, settings.r);
             }
             _ => {}
         }
@@ -136,11 +136,11 @@ fn uses(scenario: &Scenario, client: usize, key: KeyId) -> Uses {
     match &scenario.clients[client].does {
         Does::Steps(steps) => steps
             .iter()
-            .for_each(|step| does(step.act.deed, step.act.quorum)),
+            .for_each(|step| record(step.act.deed, step.act.quorum)),
         Does::Random { keys, .. } if keys.contains(&key) => {
             let rates = settings.rates[client];
             let (writes, reads) = (rates.writes_per_s > 0.0, rates.reads_per_s > 0.0);
-            return Uses {
+            return KeyAccess {
                 w: writes.then_some(settings.w),
                 r: reads.then_some(settings.r),
                 reads_after_writing: writes && reads,
@@ -153,8 +153,8 @@ fn uses(scenario: &Scenario, client: usize, key: KeyId) -> Uses {
         if let Intervention::Do { client: who, act } = entry.does
             && usize::from(who.0) == client
         {
-            does(act.deed, act.quorum);
+            record(act.deed, act.quorum);
         }
     }
-    uses
+    access
 }

@@ -5,14 +5,16 @@ use std::sync::Arc;
 use serde_json::Value as Json;
 
 use super::grader::{Grader, Refutation};
+use super::integer_at;
 use super::locks::Locks;
 use super::open::{self, Changes, OpenSettings};
-use super::whole_at;
 use crate::fixes::TaskResult;
 use crate::scenario::Scenario;
 
-/// The most ways to change the settings that are tried, and how many events their runs may have together.
-const LIMIT: (usize, u64) = (2_000, 100_000_000);
+/// The most combinations of changes that are tried.
+const COMBINATIONS_MAX: usize = 2_000;
+/// The most events that their runs may have together.
+const EVENTS_MAX: u64 = 100_000_000;
 
 /// What a search without a solution has tried.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -42,32 +44,30 @@ pub fn solve(exercise: &Scenario) -> Result<Vec<(String, Json)>, Unsolved> {
 pub fn solve_with_flaw(exercise: &Scenario) -> Result<(Changes, Option<Refutation>), Unsolved> {
     let (named, all) = (OpenSettings::named(exercise), OpenSettings::all(exercise));
     let pointers = named.pointers();
-    let is_further = |way: &Changes| way.iter().any(|(pointer, _)| !pointers.contains(pointer));
-    let mut ways = named.ways(LIMIT.0 + 1);
-    let further = all.ways(LIMIT.0 + 1 + ways.len());
-    ways.extend(further.into_iter().filter(is_further));
+    let is_named = |(pointer, _): &(String, Json)| pointers.contains(pointer);
+    let changes_unnamed = |changes: &Changes| !changes.iter().all(is_named);
+    let mut combinations = named.combinations(COMBINATIONS_MAX + 1);
+    let further = all.combinations(COMBINATIONS_MAX + 1 + combinations.len());
+    combinations.extend(further.into_iter().filter(changes_unnamed));
+    let goal = exercise.goal.as_ref();
     let mut solver = Solver {
         exercise,
         locks: Locks::of(exercise),
-        grader: exercise
-            .goal
-            .as_ref()
-            .map(|goal| Grader::new(&Arc::new(exercise.clone()), goal)),
+        grader: goal.map(|goal| Grader::new(&Arc::new(exercise.clone()), goal)),
         tried: 0,
         events: 0,
     };
-    let mut is_complete = ways.len() <= LIMIT.0;
-    for way in ways.into_iter().take(LIMIT.0) {
-        if solver.events > LIMIT.1 {
+    let mut is_complete = combinations.len() <= COMBINATIONS_MAX;
+    for changes in combinations.into_iter().take(COMBINATIONS_MAX) {
+        if solver.events > EVENTS_MAX {
             is_complete = false;
             break;
         }
-        if let Some(solution) = solver.accepted(way) {
-            let best = solver.lowered(solution);
-            return Ok((
-                best.changes,
-                solver.grader.and_then(|mut it| it.luck(&best.scenario)),
-            ));
+        if let Some(solution) = solver.try_changes(changes) {
+            let best = solver.minimise(solution);
+            let grader = solver.grader.as_mut();
+            let flaw = grader.and_then(|grader| grader.luck(&best.scenario));
+            return Ok((best.changes, flaw));
         }
     }
     Err(Unsolved {
@@ -92,7 +92,8 @@ struct Solution {
 }
 
 impl Solver<'_> {
-    fn accepted(&mut self, mut changes: Changes) -> Option<Solution> {
+    /// Grades the exercise with these changes. `None` if they are invalid, change a locked field, or miss the goal.
+    fn try_changes(&mut self, mut changes: Changes) -> Option<Solution> {
         let scenario = Arc::new(open::changed(self.exercise, &mut changes)?);
         if let Some(locks) = &self.locks
             && !locks.changed(self.exercise, &scenario).is_empty()
@@ -109,28 +110,28 @@ impl Solver<'_> {
             if let TaskResult::Sample(sample) = &result {
                 self.events += sample.events();
             }
-            grader.judge.take(result);
+            grader.judge.add_result(result);
         }
     }
 
     /// Lowers the settings of `least`, until none of them can be one lower.
-    fn lowered(&mut self, mut best: Solution) -> Solution {
-        let least = self.exercise.goal.iter().flat_map(|goal| &goal.least);
+    fn minimise(&mut self, mut best: Solution) -> Solution {
+        let pointers = self.exercise.goal.iter().flat_map(|goal| &goal.least);
         loop {
             let before = best.changes.clone();
-            for pointer in least.clone() {
-                let mut works = whole_at(&best.scenario, pointer).unwrap_or(0);
+            for pointer in pointers.clone() {
+                let mut known_good = integer_at(&best.scenario, pointer).unwrap_or(0);
                 // The first try is one lower, because that mostly fails. Then the range is halved.
-                let (mut lowest, mut next) = (0, works.saturating_sub(1));
-                while lowest < works {
+                let (mut lowest, mut next) = (0, known_good.saturating_sub(1));
+                while lowest < known_good {
                     let mut changes = best.changes.clone();
                     changes.retain(|(other, _)| other != pointer);
                     changes.push((pointer.clone(), next.into()));
-                    match self.accepted(changes) {
-                        Some(lower) => (best, works) = (lower, next),
+                    match self.try_changes(changes) {
+                        Some(lower) => (best, known_good) = (lower, next),
                         None => lowest = next + 1,
                     }
-                    next = lowest.midpoint(works);
+                    next = lowest.midpoint(known_good);
                 }
             }
             if best.changes == before {

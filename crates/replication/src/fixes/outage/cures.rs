@@ -19,11 +19,13 @@ const CAN_BE_STALE: &str = "A read can miss an acknowledged write.";
 /// A change that may end an outage.
 pub(super) struct Candidate {
     pub id: &'static str,
+    /// What it gives up, as a sentence.
     pub price: &'static str,
     /// Whether it may leave an acknowledged write with a single copy.
-    pub thins_writes: bool,
-    /// Its names and changes, the mildest first. A name can have the `{timeout_ms}` that the real system allows.
-    pub doses: Vec<(String, Changes)>,
+    pub may_leave_one_copy: bool,
+    /// The name and the changes for each strength of this change, the mildest first.
+    /// A name can have the `{timeout_ms}` that the real system allows.
+    pub levels: Vec<(String, Changes)>,
 }
 
 /// The candidates that make sense for these failures. Those that give up no guarantee come first.
@@ -33,17 +35,17 @@ pub(super) fn candidates(story: &Scenario, failures: &[Failure]) -> Vec<Candidat
     let reads_fail = !failures.iter().all(Failure::is_write);
     let mut all = Vec::from_iter(more_replicas(story));
     if structure.kind == ProtocolKind::SingleLeader {
-        all.extend(of_failovers(story));
+        all.extend(failover_cures(story));
     }
     if structure.has_one_log() {
         all.push(faster_failover(story));
     }
     match structure.kind {
-        ProtocolKind::SingleLeader if writes_fail => all.extend(of_acks(story)),
+        ProtocolKind::SingleLeader if writes_fail => all.extend(ack_cures(story)),
         ProtocolKind::MultiLeader if writes_fail && structure.has_one_log() => {
             all.push(one_writer(story));
         }
-        ProtocolKind::Leaderless => all.extend(of_quorums(story, writes_fail, reads_fail)),
+        ProtocolKind::Leaderless => all.extend(quorum_cures(story, writes_fail, reads_fail)),
         _ => {}
     }
     if let Ack::InSync { unclean: false, .. } = settings.ack {
@@ -55,7 +57,7 @@ pub(super) fn candidates(story: &Scenario, failures: &[Failure]) -> Vec<Candidat
         ));
     }
     if reads_fail && structure.has_one_log() {
-        all.extend(of_reads(story));
+        all.extend(read_cures(story));
     }
     all
 }
@@ -64,27 +66,28 @@ fn set(pointer: &str, value: impl Into<Json>) -> (String, Json) {
     (pointer.to_owned(), value.into())
 }
 
+/// A candidate with only one level.
 fn single(id: &'static str, name: &str, price: &'static str, changes: Changes) -> Candidate {
-    let doses = vec![(name.to_owned(), changes)];
+    let levels = vec![(name.to_owned(), changes)];
     Candidate {
         id,
         price,
-        thins_writes: false,
-        doses,
+        may_leave_one_copy: false,
+        levels,
     }
 }
 
 fn more_replicas(story: &Scenario) -> Option<Candidate> {
-    let dose = |(count, name): (u8, &str)| (name.to_owned(), super::spares::changes(story, count));
+    let level = |(count, name): (u8, &str)| (name.to_owned(), super::spares::changes(story, count));
     (!story.is_chain()).then(|| Candidate {
         id: "more_replicas",
         price: "It needs more machines.",
-        thins_writes: false,
-        doses: Vec::from([(1, "Add one replica"), (2, "Add two replicas")].map(dose)),
+        may_leave_one_copy: false,
+        levels: Vec::from([(1, "Add one replica"), (2, "Add two replicas")].map(level)),
     })
 }
 
-fn of_failovers(story: &Scenario) -> Vec<Candidate> {
+fn failover_cures(story: &Scenario) -> Vec<Candidate> {
     let (options, mut all) = (&story.settings.options, Vec::new());
     if story.structure.promotion != Promotion::Reachable {
         return all;
@@ -118,13 +121,13 @@ fn of_failovers(story: &Scenario) -> Vec<Candidate> {
     all
 }
 
-/// A half, and a quarter, in milliseconds.
+/// A half and a quarter of a timeout, in milliseconds.
 fn shortened_ms(timeout_us: u64) -> impl Iterator<Item = u64> {
     [timeout_us / 2000, timeout_us / 4000].into_iter()
 }
 
 fn faster_failover(story: &Scenario) -> Candidate {
-    let dose = |ms: u64| {
+    let level = |ms: u64| {
         let name = "Treat a silent replica as down after {timeout_ms} ms".to_owned();
         (name, vec![set(fields::FAILURE_TIMEOUT_MS.pointer, ms)])
     };
@@ -134,31 +137,31 @@ fn faster_failover(story: &Scenario) -> Candidate {
     Candidate {
         id: "faster_failover",
         price: "A short pause or a slow link can then cause a needless failover.",
-        thins_writes: false,
-        doses: Vec::from_iter(timeouts_ms.map(dose)),
+        may_leave_one_copy: false,
+        levels: Vec::from_iter(timeouts_ms.map(level)),
     }
 }
 
 /// The ways to let a leader wait for fewer followers, or for less long.
-fn of_acks(story: &Scenario) -> Vec<Candidate> {
+fn ack_cures(story: &Scenario) -> Vec<Candidate> {
     let (ack, mut all) = (story.settings.ack, Vec::new());
-    let lower = |id, below: u8, dose: &dyn Fn(u8) -> (String, Changes)| Candidate {
+    let lower = |id, below: u8, level: &dyn Fn(u8) -> (String, Changes)| Candidate {
         id,
         price: CAN_LOSE,
-        thins_writes: true,
-        doses: Vec::from_iter((1..below).rev().map(dose)),
+        may_leave_one_copy: true,
+        levels: Vec::from_iter((1..below).rev().map(level)),
     };
     let followers = |count| format!("Wait for any {count} of the followers");
     if let Ack::SemiSync { timeout_us, .. } | Ack::InSync { timeout_us, .. } = ack {
-        let dose = |ms: u64| {
+        let level = |ms: u64| {
             let name = format!("Stop waiting for a follower after {ms} ms");
             (name, vec![set(fields::ACK_TIMEOUT_MS.pointer, ms)])
         };
         all.push(Candidate {
             id: "shorter_wait",
             price: "A follower that is only slow is left behind sooner, and writes then have fewer copies.",
-            thins_writes: false,
-            doses: Vec::from_iter(shortened_ms(timeout_us).map(dose)),
+            may_leave_one_copy: false,
+            levels: Vec::from_iter(shortened_ms(timeout_us).map(level)),
         });
     }
     match ack {
@@ -199,7 +202,7 @@ fn of_acks(story: &Scenario) -> Vec<Candidate> {
         changes.push(set(fields::VISIBLE.pointer, "on_append"));
     }
     all.push(Candidate {
-        thins_writes: true,
+        may_leave_one_copy: true,
         ..single("no_acks", "Wait for no follower", CAN_LOSE, changes)
     });
     all
@@ -224,43 +227,33 @@ fn one_writer(story: &Scenario) -> Candidate {
     )
 }
 
-fn of_quorums(story: &Scenario, writes_fail: bool, reads_fail: bool) -> Vec<Candidate> {
+fn quorum_cures(story: &Scenario, writes_fail: bool, reads_fail: bool) -> Vec<Candidate> {
     let (settings, mut all) = (&story.settings, Vec::new());
     if story.structure.regions > 1 {
-        let scopes = [
-            (
-                writes_fail,
-                fields::WRITE_QUORUM.pointer,
-                settings.write_quorum,
-            ),
-            (
-                reads_fail,
-                fields::READ_QUORUM.pointer,
-                settings.read_quorum,
-            ),
-        ];
-        let wide = scopes
-            .into_iter()
-            .filter(|(fails, _, scope)| *fails && *scope != QuorumScope::OwnRegion);
+        let mut changes = Vec::new();
+        if writes_fail && settings.write_quorum != QuorumScope::OwnRegion {
+            changes.push(set(fields::WRITE_QUORUM.pointer, "own_region"));
+        }
+        if reads_fail && settings.read_quorum != QuorumScope::OwnRegion {
+            changes.push(set(fields::READ_QUORUM.pointer, "own_region"));
+        }
         all.push(single(
             "own_region",
             "Wait only for a majority of the client’s own region",
             "A read in another region can miss an acknowledged write.",
-            Vec::from_iter(wide.map(|(_, pointer, _)| set(pointer, "own_region"))),
+            changes,
         ));
     }
-    let (id, what) = match (writes_fail, reads_fail) {
-        (true, false) => ("lower_w", "W"),
-        (false, _) => ("lower_r", "R"),
-        (true, true) => ("lower_w+lower_r", "W and R"),
+    let (id, what) = if writes_fail && reads_fail {
+        ("lower_w+lower_r", "W and R")
+    } else if writes_fail {
+        ("lower_w", "W")
+    } else {
+        ("lower_r", "R")
     };
-    let dose = |size: u8| {
-        let changes = quorums(
-            story,
-            writes_fail.then_some(size),
-            reads_fail.then_some(size),
-        );
-        (format!("Lower {what} to {size}"), changes)
+    let level = |size: u8| {
+        let (w, r) = (writes_fail.then_some(size), reads_fail.then_some(size));
+        (format!("Lower {what} to {size}"), quorums(story, w, r))
     };
     all.push(Candidate {
         id,
@@ -269,8 +262,8 @@ fn of_quorums(story: &Scenario, writes_fail: bool, reads_fail: bool) -> Vec<Cand
         } else {
             "Unless W + R is above N, a read can miss an acknowledged write."
         },
-        thins_writes: writes_fail,
-        doses: Vec::from_iter((1..story.structure.copies).rev().map(dose)),
+        may_leave_one_copy: writes_fail,
+        levels: Vec::from_iter((1..story.structure.copies).rev().map(level)),
     });
     all.push(single(
         "sloppy_quorum",
@@ -281,7 +274,7 @@ fn of_quorums(story: &Scenario, writes_fail: bool, reads_fail: bool) -> Vec<Cand
     all
 }
 
-fn of_reads(story: &Scenario) -> Vec<Candidate> {
+fn read_cures(story: &Scenario) -> Vec<Candidate> {
     let (settings, mut all) = (&story.settings, Vec::new());
     let local = set(fields::LEADER_READS.pointer, "local");
     if settings.leader_reads == LeaderReads::Confirmed {

@@ -1,4 +1,5 @@
-//! What would end an outage? Tries changes on a story whose requests fail or stall, and finds what each costs.
+//! Searches for cures of an outage: tries changes on a scenario (the *story*) whose requests fail or stall, and finds
+//! what each costs.
 //!
 //! A change cures if no request fails or stalls under any seed. It helps if fewer do, or if a client that keeps trying
 //! succeeds sooner. Only the CLI uses this, so its texts and its real settings are not in the web app's download.
@@ -14,7 +15,7 @@ use serde::Serialize;
 use super::sample::{FIRST_SEEDS, Sample};
 use super::systems::{Effort, number_in};
 use super::workload::Workload;
-use super::{ExtraCost, Fix, InSystem, RealSystem, differs};
+use super::{ExtraCost, Fix, InSystem, RealSystem, differs, run_to_end};
 use crate::measure::outage::failure::{Failure, Symptom, failures};
 use crate::measure::outage::obstacle::Rule;
 use crate::primitives::ordered::sort_by_key;
@@ -22,7 +23,6 @@ use crate::promise::Promise;
 use crate::run::Run;
 use crate::scenario::{Scenario, fields};
 use cures::Candidate;
-use probes::ran;
 
 /// Under how many seeds a change is tried, its story's own included.
 const SEEDS: u64 = 100;
@@ -35,9 +35,9 @@ const RECORDS_MAX: u64 = 1_000_000;
 pub enum Relief {
     /// No request fails or stalls, except while its client looks for a new leader.
     Cures,
-    /// Fewer do, they stall half as long, or a client that keeps trying succeeds much sooner.
+    /// Fewer requests fail, they stall half as long, or a client that keeps trying succeeds much sooner.
     Helps,
-    /// None of that.
+    /// The change neither cures nor helps.
     NoHelp,
 }
 
@@ -48,11 +48,11 @@ pub struct Downtime {
     pub runs: u32,
     /// How many requests were refused or timed out.
     pub failed: u32,
-    /// How many of those only went to the wrong replica, while another one led.
+    /// How many of the failed requests only went to the wrong replica, while another one led.
     pub misdirected: u32,
-    /// How many stalled.
+    /// How many requests stalled.
     pub stalled: u32,
-    /// How long all of these waited.
+    /// How long all failed and stalled requests waited together.
     pub waited_us: u64,
     /// In the story's own run: the time from the first failed request to the success of a client that keeps trying. `None` if
     /// it does not succeed, or if requests only stall.
@@ -62,7 +62,7 @@ pub struct Downtime {
 /// A change that was tried.
 #[derive(Clone, Debug, Serialize)]
 pub struct Cure {
-    /// The change. Its `why` is the price that theory knows.
+    /// The change. Its `why` says what it gives up in theory.
     pub fix: Fix,
     /// What it does to the outage.
     pub relief: Relief,
@@ -88,7 +88,7 @@ pub struct OutageCures {
     pub before: Downtime,
     /// Whether the first failed request is a write that may have taken effect.
     pub is_retry_unsafe: bool,
-    /// In the order of advice.
+    /// The changes, the most advisable first.
     pub tried: Vec<Cure>,
 }
 
@@ -98,7 +98,7 @@ impl OutageCures {
         let failures = failures_of(story);
         let first = failures
             .iter()
-            .find(|it| it.is_error())
+            .find(|failure| failure.is_error())
             .or(failures.first())?;
         let seeds = (RECORDS_MAX / story.records().len() as u64).clamp(1, SEEDS);
         let judge = Judge {
@@ -108,7 +108,7 @@ impl OutageCures {
             before: Trials::of(story, seeds, first.recovery_us(story, story.scenario())),
         };
         let candidates = cures::candidates(story.scenario(), &failures).into_iter();
-        let mut tried = Vec::from_iter(candidates.filter_map(|it| judge.mildest(it)));
+        let mut tried = Vec::from_iter(candidates.filter_map(|candidate| judge.mildest(candidate)));
         sort_by_key(&mut tried, |cure| {
             let loses =
                 cure.sole_holder.is_some() || cure.breaks.contains(&Promise::NoAckedWriteLost);
@@ -139,6 +139,11 @@ fn failures_of(run: &dyn Run) -> Vec<Failure> {
     failures(run.scenario(), run.records(), run.now())
 }
 
+/// Whether a figure has fallen by at least a quarter.
+fn is_clearly_less(after: u64, before: u64) -> bool {
+    4 * after <= 3 * before
+}
+
 impl Downtime {
     fn of(run: &dyn Run, recovery_us: Option<u64>) -> Self {
         let mut downtime = Downtime {
@@ -163,7 +168,7 @@ impl Downtime {
 
     /// Whether clearly fewer requests go wrong than `before`, or they stall for clearly less long. Both must have as many runs.
     pub fn has_fewer_failures(&self, before: &Downtime) -> bool {
-        let is_less = |after: u64, before: u64| before > 0 && 4 * after <= 3 * before;
+        let is_less = |after, before| before > 0 && is_clearly_less(after, before);
         let only_stalls = self.failed + before.failed == 0;
         is_less(self.failed.into(), before.failed.into())
             || only_stalls && is_less(self.waited_us, before.waited_us)
@@ -171,15 +176,13 @@ impl Downtime {
 
     /// Whether a client that keeps trying succeeds clearly sooner than `before`.
     pub fn recovers_sooner(&self, before: &Downtime) -> bool {
-        self.recovery_us.is_some_and(|after| {
-            before
-                .recovery_us
-                .is_none_or(|before| 4 * after <= 3 * before)
-        })
+        let beats = |after| (before.recovery_us).is_none_or(|us| is_clearly_less(after, us));
+        self.recovery_us.is_some_and(beats)
     }
 
     fn relief(&self, before: &Downtime) -> Relief {
-        let is_served = |it: &Downtime| it.failed + it.stalled == it.misdirected;
+        let is_served =
+            |downtime: &Downtime| downtime.failed + downtime.stalled == downtime.misdirected;
         let finds_leader = is_served(self) && !is_served(before) && self.recovers_sooner(before);
         if self.failed + self.stalled == 0 || finds_leader {
             Relief::Cures
@@ -195,25 +198,27 @@ impl Downtime {
 struct Trials {
     downtime: Downtime,
     seeds: Sample,
-    /// Those in which the clients go on.
+    /// The runs in which the clients go on after the story.
     continued: Sample,
 }
 
 impl Trials {
-    /// `own` is the run under the story's seed.
-    fn of(own: &dyn Run, seeds: u64, recovery_us: Option<u64>) -> Self {
-        let scenario = own.scenario();
-        let (mut downtime, mut sample) = (Downtime::of(own, recovery_us), Sample::of_run(own));
+    /// `own_run` is the run under the story's seed.
+    fn of(own_run: &dyn Run, seeds: u64, recovery_us: Option<u64>) -> Self {
+        let scenario = own_run.scenario();
+        let (mut downtime, mut sample) =
+            (Downtime::of(own_run, recovery_us), Sample::of_run(own_run));
         for seed in (0..)
-            .filter(|seed| *seed != own.seed())
+            .filter(|seed| *seed != own_run.seed())
             .take(seeds as usize - 1)
         {
-            let run = ran(scenario, seed);
+            let run = run_to_end(scenario, seed);
             downtime.add(run.as_ref());
             sample.add(run.as_ref());
         }
         let longer = scenario.with_throughout(&Workload::Writes.changes(scenario));
-        let continued = longer.map(|it| super::sample(&Arc::new(it), 0..FIRST_SEEDS.min(seeds)));
+        let continued =
+            longer.map(|longer| super::sample(&Arc::new(longer), 0..FIRST_SEEDS.min(seeds)));
         Trials {
             downtime,
             seeds: sample,
@@ -231,29 +236,27 @@ struct Judge<'a> {
 }
 
 impl Judge<'_> {
-    /// The mildest dose among those that do best. `None` if none fits the story, or changes it.
+    /// The mildest level among those that do best. `None` if none fits the story, or changes it.
     fn mildest(&self, candidate: Candidate) -> Option<Cure> {
         let mut best: Option<Cure> = None;
-        for (name, changes) in candidate.doses {
+        for (name, changes) in candidate.levels {
             let (id, why) = (candidate.id.to_owned(), candidate.price.to_owned());
-            let Some(cure) = self.tried(
-                Fix {
-                    id,
-                    name,
-                    why,
-                    changes,
-                },
-                candidate.thins_writes,
-            ) else {
+            let fix = Fix {
+                id,
+                name,
+                why,
+                changes,
+            };
+            let Some(cure) = self.try_fix(fix, candidate.may_leave_one_copy) else {
                 continue;
             };
             let rank = |cure: &Cure| (!cure.advised, cure.relief);
             if best.as_ref().is_none_or(|best| rank(&cure) < rank(best)) {
                 best = Some(cure);
             }
-            if best
-                .as_ref()
-                .is_some_and(|best| rank(best) == (false, Relief::Cures))
+            if let Some(best) = &best
+                && best.advised
+                && best.relief == Relief::Cures
             {
                 break;
             }
@@ -261,33 +264,31 @@ impl Judge<'_> {
         best
     }
 
-    fn tried(&self, fix: Fix, thins_writes: bool) -> Option<Cure> {
+    fn try_fix(&self, fix: Fix, may_leave_one_copy: bool) -> Option<Cure> {
         let (story, before) = (self.story.scenario(), &self.before);
         let mut fix = self.system.as_it_does(fix);
         let timeout_ms = number_in(&fix, fields::FAILURE_TIMEOUT_MS.pointer);
         fix.name = fix.name.replace("{timeout_ms}", &timeout_ms.to_string());
-        let changed = fix.applied_to(story).ok().filter(|it| differs(it, story))?;
+        let changed = fix.applied_to(story).ok();
+        let changed = changed.filter(|changed| differs(changed, story))?;
         let run = probes::on_schedule(self.story, changed);
-        let (own, changed) = (run.as_ref(), run.scenario());
+        let (own_run, changed) = (run.as_ref(), run.scenario());
         let recovery_us = self.first.recovery_us(self.story, changed);
         let mut cure = Cure {
             relief: Relief::NoHelp,
             advised: false,
-            after: Downtime::of(own, recovery_us),
+            after: Downtime::of(own_run, recovery_us),
             breaks: Vec::new(),
             sole_holder: None,
             in_system: self.system.says_of(&fix),
             cost: ExtraCost::default(),
             fix,
         };
-        if cure
-            .after
-            .relief(&Downtime::of(self.story, before.downtime.recovery_us))
-            == Relief::NoHelp
-        {
+        let own_before = Downtime::of(self.story, before.downtime.recovery_us);
+        if cure.after.relief(&own_before) == Relief::NoHelp {
             return Some(cure);
         }
-        let after = Trials::of(own, before.downtime.runs.into(), recovery_us);
+        let after = Trials::of(own_run, before.downtime.runs.into(), recovery_us);
         (cure.after, cure.relief) = (after.downtime, after.downtime.relief(&before.downtime));
         cure.advised =
             cure.relief < Relief::NoHelp && self.system.effort(&cure.fix) < Effort::Unknown;
@@ -298,11 +299,11 @@ impl Judge<'_> {
             ];
             pairs
                 .iter()
-                .any(|(was, is)| is.broken(*promise) > 2 * was.broken(*promise))
+                .any(|(old, new)| new.broken(*promise) > 2 * old.broken(*promise))
         };
         cure.breaks = Vec::from_iter(Promise::STANDARD.into_iter().filter(breaks));
-        if thins_writes && !cure.breaks.contains(&Promise::NoAckedWriteLost) {
-            let holder = probes::sole_holder(own, self.first.began);
+        if may_leave_one_copy && !cure.breaks.contains(&Promise::NoAckedWriteLost) {
+            let holder = probes::sole_holder(own_run, self.first.began);
             cure.sole_holder = holder.map(|node| changed.names.node(node).to_owned());
         }
         cure.cost = ExtraCost::of(

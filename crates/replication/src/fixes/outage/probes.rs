@@ -1,17 +1,18 @@
-//! Variants of a story that test what its own requests can't show.
+//! Extra runs that measure what a scenario's own requests can't show: how soon a retrying client recovers, and whether one
+//! lost disk loses an acknowledged write. `story` is the run without a change.
 
 use std::sync::Arc;
 
 use serde_json::{Value as Json, json};
 
-use crate::fixes::TIME_LIMIT;
 use crate::fixes::workload::settling_time_us;
+use crate::fixes::{TIME_LIMIT, items, run_to_end};
 use crate::measure::outage::failure::Failure;
 use crate::measure::outage::obstacle::Rule;
 use crate::primitives::ids::{Change, NodeId, OpId};
 use crate::primitives::time::SimTime;
 use crate::promise::{Promise, State};
-use crate::run::{self, Run};
+use crate::run::Run;
 use crate::scenario::read::applications::pointer_of;
 use crate::scenario::{ProtocolKind, Scenario, limits};
 use crate::trace::{Action, Kind, Outcome};
@@ -20,14 +21,8 @@ use crate::trace::{Action, Kind, Outcome};
 const MOVES_MAX: usize = 16;
 /// How often a client sends a failed request again.
 const RETRIES: u64 = 64;
-/// The least time between two of these.
+/// The minimum time between two retries.
 const RETRY_US_MIN: u64 = 100_000;
-
-pub(super) fn ran(scenario: &Arc<Scenario>, seed: u64) -> Box<dyn Run> {
-    let mut run = run::open(Arc::clone(scenario), seed);
-    run.seek(SimTime(u64::MAX));
-    run
-}
 
 /// The run of `changed` in which no step begins earlier than in the story. A step follows the end of the one before. So if
 /// a cure shortens a wait, later steps could otherwise come before the faults that they are about.
@@ -42,7 +37,7 @@ pub(super) fn on_schedule(story: &dyn Run, changed: Scenario) -> Box<dyn Run> {
         });
         Vec::from_iter(begun)
     };
-    let (planned, mut run) = (steps(story), ran(&Arc::new(changed), story.seed()));
+    let (planned, mut run) = (steps(story), run_to_end(&Arc::new(changed), story.seed()));
     for _ in 0..MOVES_MAX {
         let moved = steps(run.as_ref())
             .into_iter()
@@ -53,7 +48,7 @@ pub(super) fn on_schedule(story: &dyn Run, changed: Scenario) -> Box<dyn Run> {
                 (early_ms > 0).then(|| run.scenario().with(&(pointer_of(op) + "/wait_ms"), wait_ms))
             });
         let Some(Ok(moved)) = moved else { break };
-        run = ran(&Arc::new(moved), story.seed());
+        run = run_to_end(&Arc::new(moved), story.seed());
     }
     run
 }
@@ -65,14 +60,14 @@ pub(super) fn recovery_us(story: &dyn Run, changed: &Scenario, failure: &Failure
     let horizon_us = story.now().since_us(failure.ended) + settling_time_us(scenario);
     let pause_us = (horizon_us / RETRIES).max(RETRY_US_MIN);
     let retries = (0..RETRIES).map(|number| {
-        let mut entry = request(scenario, failure);
+        let mut entry = retry_entry(scenario, failure);
         entry["at_us"] = (failure.ended.0 + number * pause_us).into();
         entry
     });
     let end = failure
         .ended
         .after_us(RETRIES * pause_us + scenario.settings.client_timeout_us);
-    let run = ran(&continued(changed, retries, end)?, story.seed());
+    let run = run_to_end(&with_more_script(changed, retries, end)?, story.seed());
     let mut is_retry = false;
     let success = run.records().iter().find(|record| match record.kind {
         Kind::Invoked { op, action } if op.client == client => {
@@ -91,7 +86,7 @@ pub(super) fn recovery_us(story: &dyn Run, changed: &Scenario, failure: &Failure
 }
 
 /// A failed request as an entry of the script, without its time. Its client looks for a replica that works.
-fn request(story: &Scenario, failure: &Failure) -> Json {
+fn retry_entry(story: &Scenario, failure: &Failure) -> Json {
     let names = &story.names;
     let mut entry = match failure.action {
         Action::Read { keys } => {
@@ -105,10 +100,8 @@ fn request(story: &Scenario, failure: &Failure) -> Json {
             _ => json!({ "write": { names.key(key): 1 } }),
         },
     };
-    entry["client"] = story.clients[usize::from(failure.op.client.0)]
-        .name
-        .as_str()
-        .into();
+    let client = &story.clients[usize::from(failure.op.client.0)];
+    entry["client"] = client.name.as_str().into();
     match story.structure.kind {
         ProtocolKind::SingleLeader => entry["finds_leader"] = true.into(),
         ProtocolKind::Leaderless
@@ -132,33 +125,30 @@ pub(super) fn sole_holder(cured: &dyn Run, since: SimTime) -> Option<NodeId> {
     let holder = records.iter().find_map(|record| match record.kind {
         Kind::Appended {
             node,
-            write: Some(of),
+            write: Some(id),
             ..
         }
         | Kind::Stored {
-            node, write: of, ..
-        } => (of == write).then_some(node),
+            node, write: id, ..
+        } => (id == write).then_some(node),
         _ => None,
     })?;
     let crash =
         json!({ "at_us": at.0 + 1, "crash": scenario.names.node(holder), "lose_disk": true });
-    let probe = continued(scenario, [crash], at.after_us(settling_time_us(scenario)))?;
-    let verdict = ran(&probe, cured.seed()).verdict(Promise::NoAckedWriteLost);
+    let probe = with_more_script(scenario, [crash], at.after_us(settling_time_us(scenario)))?;
+    let verdict = run_to_end(&probe, cured.seed()).verdict(Promise::NoAckedWriteLost);
     (verdict.state == State::Broken).then_some(holder)
 }
 
 /// The scenario with more entries in its script, which lasts at least until `end`.
-fn continued(
+fn with_more_script(
     scenario: &Scenario,
     more: impl IntoIterator<Item = Json>,
     end: SimTime,
 ) -> Option<Arc<Scenario>> {
-    let script = scenario.document["script"].as_array().into_iter().flatten();
-    let end_ms = end
-        .max(scenario.limits.time)
-        .0
-        .div_ceil(1000)
-        .min(*limits::RUN_MS.end());
+    let script = items(&scenario.document["script"]);
+    let end_ms = end.max(scenario.limits.time).0.div_ceil(1000);
+    let end_ms = end_ms.min(*limits::RUN_MS.end());
     let changes = [
         ("/script", script.cloned().chain(more).collect()),
         (TIME_LIMIT, json!(end_ms)),

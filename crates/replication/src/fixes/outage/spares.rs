@@ -1,4 +1,4 @@
-//! Adds replicas to a story.
+//! The cure `more_replicas`: the changes that add spare replicas to a scenario (the `story`), with their names and regions.
 
 use serde_json::{Value as Json, json};
 
@@ -52,16 +52,13 @@ fn larger_side(story: &Scenario, entry: &Json) -> Option<&'static str> {
     let verb = ["cut", "heal"]
         .into_iter()
         .find(|verb| entry.get(verb).is_some())?;
-    let [one, other] = [verb, "from"].map(|field| {
+    let [verb_side, from_side] = [verb, "from"].map(|field| {
         let is_named = |node: &_| items(&entry[field]).contains(&json!(story.names.node(*node)));
         story.structure.replicas().filter(is_named).count()
     });
-    let covers_all = one + other == usize::from(story.structure.nodes);
-    (covers_all && one != other && entry.get("from").is_some()).then_some(if one > other {
-        verb
-    } else {
-        "from"
-    })
+    let covers_all = verb_side + from_side == usize::from(story.structure.nodes);
+    let larger = if verb_side > from_side { verb } else { "from" };
+    (covers_all && verb_side != from_side && entry.get("from").is_some()).then_some(larger)
 }
 
 /// The items of a list, or a single name.
