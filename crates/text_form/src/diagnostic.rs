@@ -3,7 +3,7 @@
 use std::fmt;
 use std::ops::Range;
 
-use crate::schedule::Cause;
+use crate::cause::Cause;
 
 /// A byte range of the source within one line. Lines are numbered from 1.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -40,19 +40,19 @@ impl Span {
 pub struct Diagnostic {
     /// The wrong part, in bytes of the text.
     pub span: Range<usize>,
-    /// Its line, from 1.
+    /// The line number, from 1.
     pub line: usize,
     /// What is wrong, and what is allowed.
     pub message: String,
-    /// Why the run contradicts the line, if the trace shows that. The message has it in words.
+    /// Why the run contradicts the line, if the trace shows that. The message describes it too.
     pub cause: Option<Box<Cause>>,
     /// If the run gives another result than the line says: the edit that makes the line true.
     pub(crate) correction: Option<(Range<usize>, String)>,
 }
 
 impl Diagnostic {
-    pub(crate) fn corrected(self, span: Span, text: String) -> Self {
-        let correction = Some((span.range(), text));
+    pub(crate) fn with_correction(self, span: Span, replacement: String) -> Self {
+        let correction = Some((span.range(), replacement));
         Self { correction, ..self }
     }
 }
@@ -66,6 +66,6 @@ impl fmt::Display for Diagnostic {
 impl std::error::Error for Diagnostic {}
 
 /// Quotes a piece of the source for a message, and shortens it if it is long.
-pub(crate) fn quoted(word: &str) -> String {
-    format!("“{}”", text::phrase::cut(word, 40))
+pub(crate) fn quoted(source: &str) -> String {
+    format!("“{}”", text::phrase::cut(source, 40))
 }

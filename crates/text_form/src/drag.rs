@@ -1,4 +1,6 @@
 //! Rewrites the source after the user has dragged the arrival of a message in the diagram, or dropped the message.
+//!
+//! What the text says about the message is removed, and a line such as "x = 1 reaches Pune" is added at the new position.
 
 use std::ops::Range;
 
@@ -8,48 +10,46 @@ use text::language::in_english;
 
 use crate::EVENTS_MAX;
 use crate::diagnostic::{Diagnostic, Span};
-use crate::parse::{self, Fate, keywords};
+use crate::parse::{self, DeliveryOutcome, Spanned, canonical, keywords};
 use crate::resolve::{self, Event, Program, ReplicaList};
 use crate::schedule::{self, Schedule, SentMessage, TraceIndex};
 
+/// A byte range of the source, and its replacement.
 type Edit = (Range<usize>, String);
 
-/// The text in which a message arrives after the line that runs at `arrives`, or is lost. `sent` is the index of its
-/// `Sent` record. The results that the lines name follow the new run.
+/// Returns the text in which a message arrives after the line that runs at `arrives_at`, or is lost if that is `None`.
+/// `sent_index` is the index of its `Sent` record in the trace. The results that the lines assert follow the new run.
 ///
 /// # Errors
 /// If the text has an error, or if the protocol does not allow the new order.
 pub fn with_arrival(
     text: &str,
-    sent: usize,
-    arrives: Option<SimTime>,
+    sent_index: usize,
+    arrives_at: Option<SimTime>,
 ) -> Result<String, Diagnostic> {
-    in_english(|| dragged(text, sent, arrives))
-}
-
-fn dragged(text: &str, sent: usize, arrives: Option<SimTime>) -> Result<String, Diagnostic> {
-    let program = resolve::parse_and_resolve(text)?;
-    let schedule = schedule::schedule(&program)?;
-    let trace = TraceIndex::of(&program, schedule.run.as_ref());
-    let message = trace
-        .messages
-        .iter()
-        .find(|message| message.seq.index() == sent);
-    let message = message.ok_or_else(|| Span::default().error("the run has no such message"))?;
-    let mut edits = Drag {
-        text,
-        program: &program,
-        schedule: &schedule,
-        trace: &trace,
-        message,
-    }
-    .edits(arrives);
-    edits.sort_by_key(|(range, _)| (range.start, range.end));
-    let mut text = text.to_owned();
-    for (range, new) in edits.into_iter().rev() {
-        text.replace_range(range, &new);
-    }
-    correct_assertions(text)
+    in_english(|| {
+        let program = resolve::parse_and_resolve(text)?;
+        let schedule = schedule::schedule(&program)?;
+        let trace = TraceIndex::new(&program, schedule.run.as_ref());
+        let mut messages = trace.messages.iter();
+        let message = messages
+            .find(|message| message.seq.index() == sent_index)
+            .ok_or_else(|| Span::default().error("the run has no such message"))?;
+        let drag = Drag {
+            text,
+            program: &program,
+            schedule: &schedule,
+            trace: &trace,
+            message,
+        };
+        let mut edits = drag.edits(arrives_at);
+        edits.sort_by_key(|(range, _)| (range.start, range.end));
+        let mut text = text.to_owned();
+        for (range, replacement) in edits.into_iter().rev() {
+            text.replace_range(range, &replacement);
+        }
+        correct_assertions(text)
+    })
 }
 
 /// Corrects each `gets`, `has` and `expect` that the new run contradicts.
@@ -57,9 +57,9 @@ fn correct_assertions(mut text: String) -> Result<String, Diagnostic> {
     for _ in 0..2 * EVENTS_MAX {
         match crate::read(&text) {
             Err(Diagnostic {
-                correction: Some((range, new)),
+                correction: Some((range, replacement)),
                 ..
-            }) => text.replace_range(range, &new),
+            }) => text.replace_range(range, &replacement),
             _ => break,
         }
     }
@@ -75,6 +75,7 @@ struct CarriedWrite {
     subject: String,
 }
 
+/// The dragged message, with the text and the run from before the drag.
 struct Drag<'a> {
     text: &'a str,
     program: &'a Program,
@@ -84,64 +85,49 @@ struct Drag<'a> {
 }
 
 impl Drag<'_> {
-    fn edits(&self, arrives: Option<SimTime>) -> Vec<Edit> {
-        let event_at = |at| {
-            let starts = &self.schedule.starts[..self.program.events.len()];
-            starts
-                .partition_point(|start| *start <= at)
-                .saturating_sub(1)
+    fn edits(&self, arrives_at: Option<SimTime>) -> Vec<Edit> {
+        let (events, symbols) = (&self.program.events, &self.program.symbols);
+        let event_at = |time| {
+            let starts = &self.schedule.starts[..events.len()];
+            let started_count = starts.partition_point(|start| *start <= time);
+            started_count.saturating_sub(1)
         };
-        let sending_event = event_at(self.message.at);
-        let after = arrives.map_or(sending_event, event_at).max(sending_event);
-        // Without a line of its own, it arrives within the line that sends it.
-        let is_immediate = arrives.is_some_and(|at| at <= self.schedule.ends[sending_event]);
-        let mut edits = self.remove_old_delivery();
+        let send_event = event_at(self.message.at);
+        // The new line goes after this event.
+        let target_event = arrives_at.map_or(send_event, event_at).max(send_event);
+        // A message that arrives within the line that sends it needs no line of its own.
+        let is_immediate = arrives_at.is_some_and(|at| at <= self.schedule.ends[send_event]);
+        let (outcome, verb) = match arrives_at {
+            Some(_) => (DeliveryOutcome::Arrives, canonical(keywords::REACHES)),
+            None => (DeliveryOutcome::Lost, canonical(keywords::LOST_ON_THE_WAY)),
+        };
+        let mut edits =
+            Vec::from_iter(events.iter().filter_map(|event| self.remove_mention(event)));
+
         let Some(CarriedWrite {
             write,
             replica,
             subject,
-        }) = self.carried_write(after + 1)
+        }) = self.carried_write(target_event + 1)
         else {
-            let line = self.message.id.line(if arrives.is_some() {
-                Fate::Arrives
-            } else {
-                Fate::Lost
-            });
-            edits.extend((!is_immediate).then(|| self.insert_after(after, &line)));
+            let line = self.message.id.print_line(outcome);
+            edits.extend((!is_immediate).then(|| self.insert_after(target_event, &line)));
             return edits;
         };
-        let is_with_write = is_immediate && sending_event == write;
-        match self
-            .program
-            .operation(write)
-            .and_then(|operation| operation.reaching.as_ref())
-        {
+        let arrives_during_write = is_immediate && send_event == write;
+        match self.program.reaching(write) {
             Some(reaching) => {
-                let mut replicas = others(reaching, replica);
-                replicas.extend(is_with_write.then_some(replica));
-                edits.push((
-                    reaching.span.range(),
-                    self.program.symbols.print_replicas(&replicas),
-                ));
+                let mut replicas = all_except(reaching, replica);
+                replicas.extend(arrives_during_write.then_some(replica));
+                edits.push((reaching.span.range(), symbols.print_replicas(&replicas)));
             }
             // Directly after the write, a line would say which replicas get it first. That is so without the line, too.
-            None if is_immediate || arrives.is_some() && after == write => return edits,
+            None if is_immediate || arrives_at.is_some() && target_event == write => return edits,
             None => {}
         }
-        if !is_with_write {
-            let fate = if arrives.is_some() {
-                keywords::REACHES
-            } else {
-                keywords::LOST_ON_THE_WAY
-            };
-            edits.push(self.insert_after(
-                after,
-                &format!(
-                    "{subject} {} {}",
-                    fate[0],
-                    self.program.symbols.print_replicas(&[replica])
-                ),
-            ));
+        if !arrives_during_write {
+            let line = format!("{subject} {} {}", verb, symbols.print_replicas(&[replica]));
+            edits.push(self.insert_after(target_event, &line));
         }
         edits
     }
@@ -149,66 +135,48 @@ impl Drag<'_> {
     /// The write that the message is the first to carry to its replica, if a line before `event` can refer to it.
     fn carried_write(&self, event: usize) -> Option<CarriedWrite> {
         let (write, replica) = self.message.replicated_write?;
-        let is_first = self.trace.messages_carrying(write, replica).next()?.seq == self.message.seq;
-        let subject = self
-            .program
-            .print_write_reference(write, event)
-            .filter(|_| is_first)?;
-        Some(CarriedWrite {
+        let first = self.trace.first_carrier(write, replica)?;
+        let subject = self.program.print_write_reference(write, event)?;
+        (first.seq == self.message.seq).then_some(CarriedWrite {
             write,
             replica,
             subject,
         })
     }
 
-    /// The edits that remove what the text says about this message so far.
-    fn remove_old_delivery(&self) -> Vec<Edit> {
-        let edit =
-            |event: &parse::Spanned<Event>| match (&event.value, self.message.replicated_write) {
-                (Event::Message { which, .. }, _) if *which == self.message.id => {
-                    Some(self.remove_statement(event.span))
-                }
-                (
-                    Event::Delivery {
-                        write,
-                        replicas,
-                        applies_to_all,
-                        ..
-                    },
-                    Some((carried, replica)),
-                ) if *write == carried => match &others(replicas, replica)[..] {
-                    remaining if remaining.len() == replicas.value.len() => None,
-                    [] => Some(self.remove_statement(event.span)),
-                    remaining if *applies_to_all => {
-                        let line = &self.text[event.span.range()];
-                        let remaining = remaining.iter().filter(|other| {
-                            self.trace
-                                .messages_carrying(*write, **other)
-                                .next()
-                                .is_some()
-                        });
-                        match self
-                            .program
-                            .symbols
-                            .print_replicas(&remaining.copied().collect::<Vec<_>>())
-                        {
-                            remaining if remaining == keywords::NOBODY[0] => {
-                                Some(self.remove_statement(event.span))
-                            }
-                            remaining => Some((
-                                event.span.range(),
-                                format!("{line} on the way to {remaining}"),
-                            )),
-                        }
-                    }
-                    remaining => Some((
-                        replicas.span.range(),
-                        self.program.symbols.print_replicas(remaining),
-                    )),
-                },
-                _ => None,
-            };
-        self.program.events.iter().filter_map(edit).collect()
+    /// The edit that removes what an event says about the dragged message, if it says anything.
+    fn remove_mention(&self, event: &Spanned<Event>) -> Option<Edit> {
+        if matches!(&event.value, Event::Message { id, .. } if *id == self.message.id) {
+            return Some(self.remove_statement(event.span));
+        }
+        let (carried, replica) = self.message.replicated_write?;
+        let Event::Delivery {
+            write,
+            replicas,
+            applies_to_all,
+            ..
+        } = &event.value
+        else {
+            return None;
+        };
+        let (symbols, mut others) = (&self.program.symbols, all_except(replicas, replica));
+        if *write != carried || others.len() == replicas.value.len() {
+            return None;
+        }
+        if others.is_empty() {
+            return Some(self.remove_statement(event.span));
+        }
+        if !applies_to_all {
+            return Some((replicas.span.range(), symbols.print_replicas(&others)));
+        }
+        // "x = 1 is lost" names no replica, so those that remain must be spelled out.
+        others.retain(|other| self.trace.first_carrier(*write, *other).is_some());
+        let remaining = symbols.print_replicas(&others);
+        if remaining == canonical(keywords::NOBODY) {
+            return Some(self.remove_statement(event.span));
+        }
+        let (range, line) = (event.span.range(), &self.text[event.span.range()]);
+        Some((range, format!("{line} on the way to {remaining}")))
     }
 
     /// Removes a statement, and its line unless that has a comment.
@@ -223,20 +191,15 @@ impl Drag<'_> {
     }
 
     /// Inserts a line after an event, and after the `say` lines that follow it.
-    fn insert_after(&self, event: usize, new: &str) -> Edit {
+    fn insert_after(&self, event: usize, new_line: &str) -> Edit {
         let narration =
             (event + 1..self.program.events.len()).take_while(|later| self.program.is_say(*later));
         let line = self.program.last_line_of(narration.last().unwrap_or(event));
-        let (offset, inserted) = parse::line_after(self.text, line, new);
+        let (offset, inserted) = parse::line_after(self.text, line, new_line);
         (offset..offset, inserted)
     }
 }
 
-fn others(replicas: &ReplicaList, replica: NodeId) -> Vec<NodeId> {
-    replicas
-        .value
-        .iter()
-        .map(|other| other.value)
-        .filter(|other| *other != replica)
-        .collect()
+fn all_except(replicas: &ReplicaList, excluded: NodeId) -> Vec<NodeId> {
+    replicas.ids().filter(|id| *id != excluded).collect()
 }

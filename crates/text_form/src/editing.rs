@@ -4,7 +4,6 @@ use std::ops::Range;
 
 use replication::promise::Promise;
 
-use crate::BYTES_MAX;
 use crate::diagnostic::Span;
 use crate::parse::{self, ClientAction, Expected, Line, Statement, print_key, print_name};
 
@@ -13,64 +12,58 @@ use crate::parse::{self, ClientAction, Expected, Line, Statement, print_key, pri
 pub enum TokenKind {
     /// A keyword.
     Keyword,
-    /// A title, or what the figure says.
+    /// The free text after `say`, `title`, `story` or `set`.
     Prose,
     /// A comment.
     Comment,
 }
 
-fn lines(text: &str) -> impl Iterator<Item = Line<'_>> {
-    parse::lines(text).take_while(|line| line.span.end <= BYTES_MAX)
-}
-
-/// The byte ranges to highlight, in order. None is empty.
+/// Returns the byte ranges to highlight, in order. No range is empty.
 pub fn tokens(text: &str) -> Vec<(Range<usize>, TokenKind)> {
-    let of_line = |line| {
-        let parsed = parse::parse_line(line);
-        let keywords = parsed
-            .keywords
-            .into_iter()
-            .map(|span| (span, TokenKind::Keyword));
-        let prose = parsed.prose.map(|span| (span, TokenKind::Prose));
-        keywords
-            .chain(prose)
-            .chain(parsed.comment.map(|span| (span, TokenKind::Comment)))
-    };
-    let all = lines(text)
-        .flat_map(of_line)
-        .map(|(span, kind)| (span.range(), kind));
-    all.filter(|(range, _)| !range.is_empty()).collect()
+    let mut spans = Vec::new();
+    for parsed in parse::lines_within_limit(text).map(parse::parse_line) {
+        let keywords = parsed.keywords.into_iter();
+        spans.extend(keywords.map(|span| (span.range(), TokenKind::Keyword)));
+        spans.extend(parsed.prose.map(|span| (span.range(), TokenKind::Prose)));
+        spans.extend(
+            parsed
+                .comment
+                .map(|span| (span.range(), TokenKind::Comment)),
+        );
+    }
+    spans.retain(|(range, _)| !range.is_empty());
+    spans
 }
 
 /// Returns the start of the word that ends at the byte `offset`, and all words that the grammar accepts there.
 pub fn completions(text: &str, offset: usize) -> (usize, Vec<String>) {
-    let line = lines(text).find(|line| offset <= line.span.end);
-    let Some((line, before)) =
+    let line = parse::lines_within_limit(text).find(|line| offset <= line.span.end);
+    let Some((line, typed)) =
         line.and_then(|line| Some((line, text.get(line.span.start..offset)?)))
     else {
         return (offset, Vec::new());
     };
-    let before = before.trim_end_matches(|character: char| {
-        character.is_alphanumeric() || matches!(character, '_' | '-')
-    });
-    let end = line.span.start + before.len();
+    // The line is parsed without the unfinished word, to learn what may stand there.
+    let prefix = typed.trim_end_matches(|c: char| c.is_alphanumeric() || matches!(c, '_' | '-'));
+    let end = line.span.start + prefix.len();
     let parsed = parse::parse_line(Line {
-        text: before,
+        text: prefix,
         span: Span { end, ..line.span },
         ..line
     });
-    let Names {
-        replicas,
-        clients,
-        keys,
-    } = names(text);
+    if parsed.comment.is_some() {
+        return (end, Vec::new());
+    }
+    let names = collect_names(text);
     let mut completions: Vec<String> = Vec::new();
-    for expected in parsed.next.iter().filter(|_| parsed.comment.is_none()) {
+    for expected in &parsed.expected_next {
         let candidates = match expected {
-            Expected::Keyword(candidate) => vec![(*candidate).to_owned()],
-            Expected::Name if before.trim().is_empty() => [&clients[..], &replicas].concat(),
-            Expected::Name => [&replicas[..], &clients].concat(),
-            Expected::Key => keys.clone(),
+            Expected::Keyword(keyword) => vec![(*keyword).to_owned()],
+            Expected::Name if prefix.trim().is_empty() => {
+                [&names.clients[..], &names.replicas].concat()
+            }
+            Expected::Name => [&names.replicas[..], &names.clients].concat(),
+            Expected::Key => names.keys.clone(),
             Expected::Promise => Promise::all()
                 .map(|promise| promise.name().to_owned())
                 .collect(),
@@ -93,13 +86,14 @@ struct Names {
 }
 
 /// Collects the names from the lines that parse.
-fn names(text: &str) -> Names {
+fn collect_names(text: &str) -> Names {
     let (mut replicas, mut clients, mut keys) = (Vec::new(), Vec::new(), Vec::new());
-    for statement in lines(text).filter_map(|line| parse::parse_line(line).statement.ok()?) {
+    for statement in parse::valid_statements(text) {
         match statement.value {
-            Statement::System {
-                replicas: names, ..
-            } => replicas.extend(names.value.iter().map(|name| print_name(&name.value))),
+            Statement::System(line) => {
+                let names = line.replicas.value.iter();
+                replicas.extend(names.map(|name| print_name(&name.value)))
+            }
             Statement::Start(values) => {
                 keys.extend(values.iter().map(|(key, _)| print_key(&key.value)))
             }

@@ -1,6 +1,7 @@
-//! The edition of the preset that a story names, in the text form or in JSON.
+//! Finds and pins the edition of the preset that a story (a scenario in the text form or in JSON) names.
 //!
-//! An edition is recorded in the story's own text, as `mongodb@5`. So it goes wherever the text goes.
+//! A preset holds the settings of a real system, and an edition is a numbered version of the presets. The edition is
+//! recorded in the story's own text, as `mongodb@5`. So it goes wherever the text goes.
 
 use replication::fixes::RealSystem;
 use replication::scenario::presets::{NEWEST_EDITION, Preset};
@@ -11,34 +12,33 @@ use crate::{Truth, resolve};
 /// How many mentions of a preset's name are tried, to find the one that sets it.
 const MENTIONS_MAX: usize = 200;
 
-/// The first edition with presets by name, the first with the text form, and the first with its word `preset`.
+/// The first edition with presets by name.
 const FIRST_IN_JSON: u32 = 2;
+/// The first edition with the text form.
 const FIRST_IN_TEXT_FORM: u32 = 3;
+/// The first edition in which the text form has the keyword `preset`.
 const FIRST_WITH_KEYWORD: u32 = 4;
 /// The last edition in which plain PostgreSQL and MySQL came with a failover tool.
 const LAST_WITH_FAILOVER_TOOL: u32 = 9;
 
-/// Opens a story that names no edition with the one that makes most of it true. `usual` is its result in the usual edition.
-/// Unless that is true `enough`, `open` is called for each edition, the newest first, and returns `None` if that fails.
+/// Opens a story that names no edition with the edition that makes most of it true. `newest` is the result in the newest
+/// one. Until a result reaches the `sufficient` truth, `open` is called for each edition, the newest first. It returns `None` if
+/// the story fails in that edition.
 ///
 /// Nobody can have written a text for an edition that is older than its syntax. Such an edition would only hide why a line
 /// is false, so it is tried only if no other one opens the text.
 ///
 /// # Errors
-/// That of `usual`, if no edition opens the story.
+/// The error of `newest`, if no edition opens the story.
 pub fn best_edition<T, E>(
     text: &str,
-    usual: Result<(T, Truth), E>,
-    enough: Truth,
+    newest: Result<(T, Truth), E>,
+    sufficient: Truth,
     open: impl Fn(u32) -> Option<(T, Truth)>,
 ) -> Result<T, E> {
-    let mut best = usual;
+    let mut best = newest;
     // A story that expects what only a failover causes was written for an edition with the tool.
-    let lacks_failover = || {
-        Preset::named(&preset_of(text)?)
-            .ok()
-            .map(|preset| preset.lacks_failover())
-    };
+    let lacks_failover = || Some(Preset::named(&preset_of(text)?).ok()?.lacks_failover());
     if matches!(best, Ok((_, Truth::FalseVerdict)))
         && lacks_failover() == Some(true)
         && let Some((story, Truth::True)) = open(LAST_WITH_FAILOVER_TOOL)
@@ -46,11 +46,13 @@ pub fn best_edition<T, E>(
         return Ok(story);
     }
     for edition in (FIRST_IN_JSON..=NEWEST_EDITION).rev() {
-        let reached = best.as_ref().ok().map(|(_, truth)| *truth);
-        if reached.is_some_and(|truth| truth >= enough || edition < first_edition_of(text)) {
+        let best_truth = best.as_ref().ok().map(|(_, truth)| *truth);
+        if best_truth
+            .is_some_and(|truth| truth >= sufficient || edition < first_edition_with_syntax(text))
+        {
             break;
         }
-        if let Some(better) = open(edition).filter(|(_, truth)| Some(*truth) > reached) {
+        if let Some(better) = open(edition).filter(|(_, truth)| Some(*truth) > best_truth) {
             best = Ok(better);
         }
     }
@@ -58,7 +60,7 @@ pub fn best_edition<T, E>(
 }
 
 /// The edition of the first release that could read the way in which a text names its preset.
-fn first_edition_of(text: &str) -> u32 {
+fn first_edition_with_syntax(text: &str) -> u32 {
     let Ok(statements) = parse::statements(text) else {
         return FIRST_IN_JSON;
     };
@@ -77,25 +79,25 @@ pub fn preset_of(text: &str) -> Option<String> {
     RealSystem::preset_in(text.as_bytes()).or_else(in_text_form)
 }
 
-/// The name of a preset with this edition. `None` if it has an edition already, or if there is no such one.
+/// Returns a name such as `mongodb@5`. `None` if `preset` has an edition already, or does not exist in this one.
 pub fn edition_of(preset: &str, edition: u32) -> Option<String> {
     Some(format!("{preset}@{edition}")).filter(|name| Preset::named(name).is_ok())
 }
 
-/// The text with this edition after the name of its preset, and otherwise as it is. `None` as for [`edition_of`], and if it
-/// names no preset.
+/// Returns the text with `@edition` after the name of its preset. `None` as for [`edition_of`], and if it names no preset.
 pub fn with_edition(text: &str, edition: u32) -> Option<String> {
-    let lower = Some(text.to_ascii_lowercase()).filter(|lower| lower.contains("preset"))?;
-    let bare = preset_of(text)?;
-    let wanted = edition_of(&bare, edition)?;
-    // The name may also stand in a title or a comment. The readers know best which mention counts.
-    lower
-        .match_indices(&bare)
+    let lowercase =
+        Some(text.to_ascii_lowercase()).filter(|lowercase| lowercase.contains("preset"))?;
+    let preset = preset_of(text)?;
+    let pinned_name = edition_of(&preset, edition)?;
+    // The name may also stand in a title or a comment. Parsing the result tells which mention counts.
+    lowercase
+        .match_indices(&preset)
         .take(MENTIONS_MAX)
         .find_map(|(start, _)| {
-            let (before, after) = text.split_at(start + bare.len());
+            let (before, after) = text.split_at(start + preset.len());
             Some(format!("{before}@{edition}{after}"))
-                .filter(|text| preset_of(text).as_ref() == Some(&wanted))
+                .filter(|text| preset_of(text).as_ref() == Some(&pinned_name))
         })
 }
 

@@ -35,6 +35,7 @@
 
 #![forbid(unsafe_code)]
 
+mod cause;
 mod diagnostic;
 mod drag;
 mod editing;
@@ -51,12 +52,12 @@ use replication::scenario::Scenario;
 use replication::warning::{Warning, WarningKind};
 use text::language::in_english;
 
+pub use cause::{Cause, Obstacle, ObstacleKind, Quorum, WriteFate};
 pub use diagnostic::Diagnostic;
 pub use drag::with_arrival;
 pub use editing::{TokenKind, completions, tokens};
 pub use editions::{best_edition, edition_of, preset_of, with_edition};
 pub use lint::lint;
-pub use schedule::{Cause, Obstacle, ObstacleKind, Quorum, WriteFate};
 pub use suggest::{Suggestion, SuggestionSearch, suggest};
 
 /// The version of the text form. A text that names none has version 1.
@@ -68,7 +69,7 @@ pub const BYTES_MAX: usize = 64 << 10;
 /// The maximum number of events, including `say` lines.
 pub const EVENTS_MAX: usize = 100;
 
-/// A text to begin with.
+/// A sample text for an author to start from.
 pub const EXAMPLE: &str = "\
 version 1
 title A read that misses
@@ -103,13 +104,13 @@ pub struct Compiled {
     pub scenario: Scenario,
     /// For each line with an event: its number from 1, and when the event is over.
     pub line_ends: Vec<(usize, SimTime)>,
-    /// The time that a static picture of it shows: its last `say`, or else the end of its last line.
+    /// The time that a static picture shows: that of the last `say`, or else the end of the last line.
     pub picture_at: SimTime,
-    /// The first line that its run contradicts.
+    /// The first line that the run contradicts.
     pub unmet: Option<Diagnostic>,
-    /// What kind of line that is.
+    /// Whether `unmet` is about an event or an `expect`, or is `None`.
     pub truth: Truth,
-    /// Its replicas, settings, clients and keys in one line, so that an author sees how the text was read.
+    /// The replicas, settings, clients and keys in one line, so that an author sees how the text was read.
     pub summary: String,
     run_warnings: Vec<Diagnostic>,
     source_map: Vec<(String, diagnostic::Span)>,
@@ -198,8 +199,8 @@ fn compile(text: &str) -> Result<Compiled, Diagnostic> {
     })
 }
 
-/// The scenario of a failing text, as far as the text is true. It ends with what really happens in the false line,
-/// or before a line that does not compile. Returns `None` if no event comes before that.
+/// Returns the scenario of a failing text, as far as the text is true. It ends with what really happens in the false
+/// line, or before a line that does not compile. Returns `None` if no event comes before that.
 pub fn true_part(text: &str) -> Option<Scenario> {
     /// An error can come from the syntax, the names, the events, the scenario or its run.
     const PHASES: usize = 5;

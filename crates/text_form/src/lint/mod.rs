@@ -16,141 +16,136 @@ mod usages;
 use serde_json::Value as Json;
 use text::suggestion::typos;
 
-use crate::BYTES_MAX;
 use crate::diagnostic::{Diagnostic, Span, quoted};
-use crate::parse::{self, ClientAction, Setting, Spanned, Statement};
+use crate::parse::{self, ClientAction, Link, Setting, Spanned, Statement, is_digit};
 use crate::resolve::settings;
 use usages::{NameKind, Usage, Usages};
 
 /// More warnings than this would not help the author.
 const WARNINGS_MAX: usize = 10;
 
-/// The lint warnings of a text, in source order. Lines with syntax errors are skipped, and nothing is simulated.
+/// Returns the lint warnings of a text, in source order. Lines with syntax errors are skipped, and nothing is simulated.
 pub fn lint(text: &str) -> Vec<Diagnostic> {
-    let statements = valid_statements(text);
-    let usages = Usages::of(text, &statements);
-    let run_on = run_on_names::check(text, &statements, &usages);
-    let declared = usages.all().filter(|usage| usage.is_declared);
+    let statements = Vec::from_iter(parse::valid_statements(text).take(usages::STATEMENTS_MAX));
+    let usages = Usages::new(text, &statements);
+    let run_ons = run_on_names::check(text, &statements, &usages);
+    let run_on_at = |span: Span| run_ons.iter().find(|run_on| run_on.span == span.range());
+    // Each name gets at most one warning.
+    let declared = usages.iter().filter(|usage| usage.is_declared);
     let mut warnings = Vec::from_iter(declared.filter_map(|usage| {
         punctuation::check(usage, &usages)
-            .or_else(|| {
-                run_on
-                    .iter()
-                    .find(|warning| warning.span == usage.first.range())
-                    .cloned()
-            })
+            .or_else(|| run_on_at(usage.span).cloned())
             .or_else(|| similar_name(usage, &usages))
             .or_else(|| ambiguous_literal(usage, &usages))
     }));
     warnings.extend(overridden_settings(&statements));
-    warnings.extend(
-        statements
-            .iter()
-            .filter_map(|statement| ineffective_cut(statement, &usages)),
-    );
-    warnings.extend(statements.iter().filter_map(|statement| {
-        fractional_amount(text, statement).or_else(|| ineffective_removal(statement, &usages))
-    }));
+    for statement in &statements {
+        warnings.extend(ineffective_cut(statement, &usages));
+        warnings.extend(
+            fractional_amount(text, statement).or_else(|| ineffective_removal(statement, &usages)),
+        );
+    }
+    // A misread setting replaces any other warning about the same name.
     let misread = misread_settings::check(text, &statements, &usages);
-    warnings.retain(|lint| misread.iter().all(|other| other.span != lint.span));
+    warnings.retain(|warning| misread.iter().all(|other| other.span != warning.span));
     warnings.extend(misread);
-    warnings.sort_by_key(|lint| lint.span.start);
+    warnings.sort_by_key(|warning| warning.span.start);
     warnings.truncate(WARNINGS_MAX);
     warnings
-}
-
-fn valid_statements(text: &str) -> Vec<Spanned<Statement>> {
-    let lines = parse::lines(text).take_while(|line| line.span.end <= BYTES_MAX);
-    let statements = lines.filter_map(|line| parse::parse_line(line).statement.ok()?);
-    statements.take(usages::STATEMENTS_MAX).collect()
 }
 
 /// Warns of a name, a key or a value that differs from another one only by a typo or a stray word.
 fn similar_name(usage: &Usage, usages: &Usages) -> Option<Diagnostic> {
     let name = quoted(&usage.text);
-    usages.all().find_map(|other| {
-        // An undeclared name is an error at its own line, but the typo may be here, in the declaration.
-        let is_confusable = match (other.is_declared, usage.kind) {
-            (false, kind) => kind.shares_namespace_with(other.kind),
-            _ if usage.kind != other.kind || usage.is_quoted || other.is_quoted && other.uses == 1 => false,
-            (true, NameKind::Replica) => false,
-            (true, NameKind::Value) => other.uses > 1,
-            (true, NameKind::Client | NameKind::Key) => true,
-        };
-        let has_stray_word = NameKind::Client.shares_namespace_with(usage.kind) && has_more_words(&usage.lower, &other.lower);
-        let is_misspelled = usage.uses == 1 && is_typo(&usage.text, &other.text);
-        let (meant, line) = (quoted(&other.text), other.first.line);
-        (is_confusable && (has_stray_word || is_misspelled)).then(|| {
-            let noun = match usage.kind { NameKind::Key => "key", NameKind::Value => "value", _ => "client" };
-            usage.first.error(if other.is_declared {
-                format!(
-                    "{name} counts as another {noun} than {meant} (line {line}). If you mean two, put this one in quotation marks"
-                )
-            } else {
-                format!("line {line} has {meant}, and this line {name}. Is that the same?")
-            })
-        })
-    })
+    let is_meant = |other: &&Usage| {
+        let is_endpoint = NameKind::Client.shares_namespace_with(usage.kind);
+        let has_stray_word = is_endpoint && has_more_words(&usage.lowercase, &other.lowercase);
+        let is_misspelled = usage.count == 1 && is_typo(&usage.text, &other.text);
+        is_confusable(usage, other) && (has_stray_word || is_misspelled)
+    };
+    let other = usages.iter().find(is_meant)?;
+    let (meant, line) = (quoted(&other.text), other.span.line);
+    let noun = match usage.kind {
+        NameKind::Key => "key",
+        NameKind::Value => "value",
+        _ => "client",
+    };
+    Some(usage.span.error(if other.is_declared {
+        format!(
+            "{name} counts as another {noun} than {meant} (line {line}). If you mean two, put this one in quotation marks"
+        )
+    } else {
+        format!("line {line} has {meant}, and this line {name}. Is that the same?")
+    }))
 }
 
-/// Whether a name has all words of another, in their order, and a further one.
-fn has_more_words(name: &str, other: &str) -> bool {
-    let mut wanted = other.split(' ').peekable();
-    let extra: Vec<&str> = name
-        .split(' ')
-        .filter(|word| wanted.next_if_eq(word).is_none())
-        .collect();
+/// Whether the declared name `usage` could have been meant as `other`, apart from their spelling.
+fn is_confusable(usage: &Usage, other: &Usage) -> bool {
+    // An undeclared name is an error at its own line, but the typo may be here, in the declaration.
+    if !other.is_declared {
+        return usage.kind.shares_namespace_with(other.kind);
+    }
+    let is_deliberate = usage.is_quoted || other.is_quoted && other.count == 1;
+    match usage.kind {
+        _ if usage.kind != other.kind || is_deliberate => false,
+        NameKind::Replica => false,
+        NameKind::Value => other.count > 1,
+        NameKind::Client | NameKind::Key => true,
+    }
+}
+
+/// Whether `name` has all words of `shorter`, in their order, and a further one.
+fn has_more_words(name: &str, shorter: &str) -> bool {
+    let mut unmatched = shorter.split(' ').peekable();
+    let words = name.split(' ');
+    let extra = Vec::from_iter(words.filter(|word| unmatched.next_if_eq(word).is_none()));
     // "Reader" and "Reader 2" are two on purpose.
-    let is_word = |word: &&str| !(["2", "3"].contains(word) && name.ends_with(word));
-    wanted.next().is_none() && extra.iter().any(is_word)
+    let is_numbering = |word: &&str| ["2", "3"].contains(word) && name.ends_with(word);
+    unmatched.next().is_none() && !extra.iter().all(is_numbering)
 }
 
 /// Whether two names are one edit apart. Names in a series, such as "Node 2", "Client B" and "y", differ on purpose.
-fn is_typo(one: &str, other: &str) -> bool {
-    fn stem(name: &str) -> &str {
-        let name = name
-            .split_once(". ")
-            .map_or(name, |(_, after_initial)| after_initial);
-        let stem = name
-            .trim_end_matches(|character: char| character.is_ascii_digit() || character == '\'');
-        let lettered = name
-            .strip_suffix(|character: char| character.is_ascii_alphabetic())
-            .filter(|stem| {
-                stem.ends_with([' ', '_', '-'])
-                    || stem.ends_with(char::is_lowercase) && name.ends_with(char::is_uppercase)
-            });
-        lettered.unwrap_or(stem).trim_end_matches([' ', '_', '-'])
-    }
-    let (length, other_length) = (one.chars().count(), other.chars().count());
-    let is_replaced = length == other_length && one.chars().rev().ne(other.chars());
+fn is_typo(a: &str, b: &str) -> bool {
+    let (a_length, b_length) = (a.chars().count(), b.chars().count());
+    let is_short_substitution =
+        a_length == b_length && a_length < 3 && a.chars().rev().ne(b.chars());
     // In scripts without an alphabet, one character is a whole word.
-    let has_letters = one
-        .chars()
-        .any(|character| character.is_lowercase() || character.is_uppercase());
+    let has_letters = a.contains(|c: char| c.is_lowercase() || c.is_uppercase());
+    let is_series = || series_stem(a) == series_stem(b) && a.replace(' ', "") != b.replace(' ', "");
     has_letters
-        && length.abs_diff(other_length) <= 1
-        && !(is_replaced && length < 3)
-        && (stem(one).to_lowercase() != stem(other).to_lowercase()
-            || one.replace(' ', "") == other.replace(' ', ""))
-        && typos(&one.to_lowercase(), &other.to_lowercase()) == 1
+        && a_length.abs_diff(b_length) <= 1
+        && !is_short_substitution
+        && !is_series()
+        && typos(&a.to_lowercase(), &b.to_lowercase()) == 1
+}
+
+/// A name in lower case, without an initial ("J. Doe"), a number ("Node 2") or a letter ("Client B", "nodeB").
+fn series_stem(name: &str) -> String {
+    const SEPARATORS: [char; 3] = [' ', '_', '-'];
+    let name = name.split_once(". ").map_or(name, |(_, rest)| rest);
+    let without_number = name.trim_end_matches(|c| is_digit(c) || c == '\'');
+    let without_letter = name
+        .strip_suffix(|c: char| c.is_ascii_alphabetic())
+        .filter(|stem| {
+            stem.ends_with(SEPARATORS)
+                || stem.ends_with(char::is_lowercase) && name.ends_with(char::is_uppercase)
+        });
+    let stem = without_letter.unwrap_or(without_number);
+    stem.trim_end_matches(SEPARATORS).to_lowercase()
 }
 
 /// Warns of a key that looks like a number or a replica, and of a string that looks like a number.
 fn ambiguous_literal(usage: &Usage, usages: &Usages) -> Option<Diagnostic> {
     let name = quoted(&usage.text);
     let digits = usage.text.trim_start_matches('-');
-    let is_number = !digits.is_empty() && digits.bytes().all(|byte| byte.is_ascii_digit());
-    let is_replica = || {
-        usages
-            .all()
-            .any(|other| other.is_replica() && other.text == usage.text)
-    };
+    let is_number = !digits.is_empty() && digits.chars().all(is_digit);
+    let is_same_replica = |other: &Usage| other.is_replica() && other.text == usage.text;
     let advice = match usage.kind {
         _ if usage.is_quoted => return None,
         NameKind::Key if is_number => format!(
             "{name} is a key here, not a value. Write, for example, “writes x = 1” or “reads x gets 1”"
         ),
-        NameKind::Key if usage.text.len() > 1 && is_replica() => {
+        NameKind::Key if usage.text.len() > 1 && usages.iter().any(is_same_replica) => {
             format!(
                 "{name} is a key here, not the replica. Write, for example, “writes x = 1 at {0}” or “reads x from {0}”",
                 usage.text
@@ -164,7 +159,7 @@ fn ambiguous_literal(usage: &Usage, usages: &Usages) -> Option<Diagnostic> {
         }
         _ => return None,
     };
-    Some(usage.first.error(format!(
+    Some(usage.span.error(format!(
         "{advice}. If you mean that, put it in quotation marks"
     )))
 }
@@ -186,14 +181,10 @@ fn overridden_settings(statements: &[Spanned<Statement>]) -> Vec<Diagnostic> {
             span,
         });
     };
-    for Spanned {
-        value: setting,
-        span,
-    } in settings::all(statements)
-    {
-        match setting {
+    for Spanned { value, span } in settings::all(statements) {
+        match value {
             Setting::Switch(switch) => {
-                for assignment in switch.sets {
+                for assignment in switch.assignments {
                     define(assignment.pointer, assignment.json.to_owned(), *span);
                 }
             }
@@ -203,12 +194,8 @@ fn overridden_settings(statements: &[Spanned<Statement>]) -> Vec<Diagnostic> {
             Setting::Preset(_) => {}
         }
     }
-    for Spanned {
-        value: statement,
-        span,
-    } in statements
-    {
-        match statement {
+    for Spanned { value, span } in statements {
+        match value {
             Statement::Title(text) => define("title", text.value.clone(), *span),
             Statement::Story(text) => define("story", text.value.clone(), *span),
             Statement::Start(values) => {
@@ -226,18 +213,13 @@ fn overridden_settings(statements: &[Spanned<Statement>]) -> Vec<Diagnostic> {
     }
     let mut warnings: Vec<Diagnostic> = Vec::new();
     for (index, definition) in definitions.iter().enumerate() {
-        let Definition {
-            target,
-            value,
-            span,
-        } = definition;
-        let earlier = definitions[..index]
-            .iter()
-            .rfind(|other| other.target == *target);
-        if let Some(earlier) = earlier.filter(|other| other.value != *value)
-            && warnings
-                .last()
-                .is_none_or(|warning| warning.span != span.range())
+        let (mut earlier, span) = (definitions[..index].iter(), definition.span);
+        let is_reported = warnings
+            .last()
+            .is_some_and(|last| last.span == span.range());
+        if let Some(earlier) = earlier.rfind(|other| other.target == definition.target)
+            && earlier.value != definition.value
+            && !is_reported
         {
             warnings.push(span.error(format!(
                 "this replaces what line {} says before it. Remove one of the two",
@@ -250,23 +232,19 @@ fn overridden_settings(statements: &[Spanned<Statement>]) -> Vec<Diagnostic> {
 
 /// Warns of "cut Oslo and Lima" if these are all replicas: it isolates them together, and not from each other.
 fn ineffective_cut(statement: &Spanned<Statement>, usages: &Usages) -> Option<Diagnostic> {
-    let Statement::Cut {
-        one, other: None, ..
-    } = &statement.value
-    else {
+    let Statement::Cut(Link { from, to: None, .. }) = &statement.value else {
         return None;
     };
-    let replicas: Vec<&Usage> = usages.all().filter(|usage| usage.is_replica()).collect();
+    let replicas: Vec<&Usage> = usages.iter().filter(|usage| usage.is_replica()).collect();
     let is_named = |replica: &&Usage| {
-        one.value
-            .iter()
-            .any(|ident| ident.value.to_lowercase() == replica.lower)
+        let mut names = from.value.iter();
+        names.any(|name| name.value.to_lowercase() == replica.lowercase)
     };
     let [first, second, ..] = replicas[..] else {
         return None;
     };
     replicas.iter().all(is_named).then(|| {
-        one.span.error(format!(
+        from.span.error(format!(
             "these stay connected to one another, and lose only their other links. For the link between them, write “cut {} from {}”",
             first.text, second.text
         ))
@@ -286,7 +264,7 @@ fn fractional_amount(text: &str, statement: &Spanned<Statement>) -> Option<Diagn
     else {
         return None;
     };
-    let is_digits = |part: &str| part.bytes().all(|byte| byte.is_ascii_digit());
+    let is_digits = |part: &str| part.chars().all(is_digit);
     let is_fraction = item
         .split_once('.')
         .is_some_and(|(whole, rest)| is_digits(whole) && is_digits(rest));
@@ -311,10 +289,10 @@ fn ineffective_removal(statement: &Spanned<Statement>, usages: &Usages) -> Optio
     else {
         return None;
     };
-    let lower = item.to_lowercase();
-    let is_added = usages
-        .all()
-        .any(|usage| usage.kind == NameKind::Value && usage.is_declared && usage.lower == lower);
+    let lowercase = item.to_lowercase();
+    let is_added = usages.iter().any(|usage| {
+        usage.kind == NameKind::Value && usage.is_declared && usage.lowercase == lowercase
+    });
     (!is_added).then(|| {
         statement.span.error(format!(
             "no line adds {}, so this removes nothing",

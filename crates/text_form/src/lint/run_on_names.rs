@@ -1,28 +1,25 @@
 //! Warns of names in the system line that may have swallowed a misspelled setting, or the next name.
+//!
+//! The system line declares the replicas and their settings, and a name may have several words. So in
+//! `leaderless A B, C slopy`, the replicas are "A B" and "C slopy".
 
 use super::usages::Usages;
 use crate::diagnostic::{Diagnostic, quoted};
-use crate::parse::{Ident, Spanned, Statement, System, keywords};
+use crate::parse::{self, Ident, Spanned, Statement, System, is_digit, keywords};
 
+/// Returns a warning for each such name that no other line uses.
 pub(super) fn check(
     text: &str,
     statements: &[Spanned<Statement>],
     usages: &Usages,
 ) -> Vec<Diagnostic> {
-    let mut systems = statements
-        .iter()
-        .filter_map(|statement| match &statement.value {
-            Statement::System {
-                system, replicas, ..
-            } => Some((*system, &replicas.value)),
-            _ => None,
-        });
-    let Some((system, replicas)) = systems.next() else {
+    let Some((line, _)) = parse::system_lines(statements).next() else {
         return Vec::new();
     };
+    let replicas = &line.replicas.value;
     let warning = |replica: &Ident| {
         let advice = swallowed_setting(replica, replicas)
-            .or_else(|| several_names(replica, system, replicas.len()))
+            .or_else(|| several_names(replica, line.system, replicas.len()))
             .or_else(|| stray_word(replica, &text[replica.span.range()], replicas))?;
         let name = quoted(&replica.value);
         Some(replica.span.error(format!("{name} is the name of one replica. {advice} If you mean this name, put it in quotation marks")))
@@ -34,64 +31,52 @@ pub(super) fn check(
         .collect()
 }
 
-fn is_lower_case(word: &str) -> bool {
-    word.starts_with(char::is_lowercase)
-        && !word.contains(|character: char| character.is_ascii_digit())
+fn is_lowercase_word(word: &str) -> bool {
+    word.starts_with(char::is_lowercase) && !word.contains(is_digit)
 }
 
+/// The advice for a name with words that resemble a setting.
 fn swallowed_setting(replica: &Ident, replicas: &[Ident]) -> Option<String> {
-    let parts: Vec<&str> = replica.value.split(' ').collect();
-    // "Follower 1" and "Rain" are names.
-    let may_be_setting = |index: &usize| {
-        *index > 0
-            || is_lower_case(parts[0]) && (parts[0].len() > 5 || !is_lower_case(&replicas[0].value))
+    let words: Vec<&str> = replica.value.split(' ').collect();
+    // "Follower 1" and "Rain" are names, and so is a short lowercase word if the first replica has one too.
+    let may_begin_with_setting = is_lowercase_word(words[0])
+        && (words[0].len() > 5 || !is_lowercase_word(&replicas[0].value));
+    let setting_at = |index: usize| {
+        let is_role = |setting: &&str| index == 0 && keywords::FOLLOWERS.contains(setting);
+        let settings =
+            keywords::setting_spellings().filter(|setting| setting.len() > 3 && !is_role(setting));
+        keywords::nearest_keyword(&words[index..], settings)
     };
-    let meant = |index: usize| {
-        let is_role = |word: &&str| index == 0 && keywords::FOLLOWERS.contains(word);
-        keywords::nearest_keyword(
-            &parts[index..],
-            keywords::setting_spellings().filter(|word| word.len() > 3 && !is_role(word)),
-        )
-    };
-    let meant = (0..parts.len())
-        .filter(may_be_setting)
-        .find_map(meant)?
-        .keyword;
+    let start = if may_begin_with_setting { 0 } else { 1 };
+    let meant = (start..words.len()).find_map(setting_at)?.keyword;
     Some(format!("Did you mean “{meant}”?"))
 }
 
-/// "A B C", "F1 F2", or the only replica of a system that is about several.
+/// The advice for "A B C" or "F1 F2", or for several words that name the only replica of a system that is about several.
 fn several_names(replica: &Ident, system: System, replica_count: usize) -> Option<String> {
-    let parts: Vec<&str> = replica.value.split(' ').collect();
-    let is_label = |part: &&str| {
-        part.starts_with(char::is_alphabetic)
-            && (part.len() == 1 || part.ends_with(|character: char| character.is_ascii_digit()))
+    let words: Vec<&str> = replica.value.split(' ').collect();
+    let is_label = |word: &&str| {
+        word.starts_with(char::is_alphabetic) && (word.len() == 1 || word.ends_with(is_digit))
     };
-    let is_alone = replica_count == 1
-        && system != System::OneLeader
-        && parts.last().is_none_or(|last| last.parse::<u64>().is_err());
-    (parts.len() > 1 && (parts.iter().all(is_label) || is_alone)).then(|| {
+    let ends_with_number = words.last().is_some_and(|last| last.parse::<u64>().is_ok());
+    let is_oddly_alone = replica_count == 1 && system != System::OneLeader && !ends_with_number;
+    (words.len() > 1 && (words.iter().all(is_label) || is_oddly_alone)).then(|| {
         "For several, put commas between their names, or write their number in digits.".to_owned()
     })
 }
 
-/// Words after a wide gap, or a last word in small letters that no other name has.
-fn stray_word(replica: &Ident, typed: &str, replicas: &[Ident]) -> Option<String> {
-    let tail = |replica: &Ident| {
-        replica
-            .value
-            .rsplit_once(' ')
-            .map(|(_, last)| last.to_owned())
-            .filter(|last| is_lower_case(last))
+/// The advice for words after two spaces, or for a lowercase word that ends the last name while no other name ends so.
+fn stray_word(replica: &Ident, source: &str, replicas: &[Ident]) -> Option<String> {
+    fn lowercase_tail(replica: &Ident) -> Option<&str> {
+        let (_, last_word) = replica.value.rsplit_once(' ')?;
+        is_lowercase_word(last_word).then_some(last_word)
+    }
+    let is_last = matches!(replicas, [_, .., last] if last.span == replica.span);
+    let has_one_tail = replicas.iter().filter_map(lowercase_tail).count() == 1;
+    let stray = match source.split_once("  ") {
+        Some((_, after_gap)) => after_gap.trim(),
+        None if is_last && has_one_tail => lowercase_tail(replica)?,
+        None => return None,
     };
-    let after_gap = typed
-        .split_once("  ")
-        .map(|(_, rest)| rest.trim().to_owned());
-    let is_last = replicas.len() > 1
-        && replicas
-            .last()
-            .is_some_and(|last| last.span == replica.span);
-    let is_only = replicas.iter().filter_map(tail).count() == 1;
-    let stray = after_gap.or_else(|| tail(replica).filter(|_| is_last && is_only))?;
-    Some(format!("{} is not a setting.", quoted(&stray)))
+    Some(format!("{} is not a setting.", quoted(stray)))
 }

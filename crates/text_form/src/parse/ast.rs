@@ -23,37 +23,31 @@ pub(crate) enum Statement {
     Version(Spanned<u64>),
     Title(Spanned<String>),
     Story(Spanned<String>),
-    /// Declares the kind of replication and the replicas: "leaderless A, B, C  w 2".
-    System {
-        system: System,
-        replicas: IdentList,
-        settings: Vec<Spanned<Setting>>,
-    },
+    System(SystemLine),
     Settings(Vec<Spanned<Setting>>),
+    /// The initial values of keys: "start x = 0".
     Start(Vec<(Ident, Spanned<Json>)>),
     /// A region, and the replicas and clients in it.
     Region(Ident, IdentList),
     Expect(Vec<Spanned<Verdict>>),
+    /// A sentence of narration.
     Say(Spanned<String>),
     Operation(Box<Operation>),
-    /// What a client gets for its last operation.
-    Gets(Ident, Gets),
+    /// Asserts the reply to a client's last operation, on a line of its own: "Alice gets done".
+    Gets(Ident, ExpectedReply),
     /// A fault or a recovery of some nodes: "Oslo crashes".
     Fault(IdentList, Fault),
     /// Asserts which values some replicas hold for some keys.
     Has(IdentList, Vec<(Ident, Spanned<Vec<Json>>)>),
-    Cut {
-        one: IdentList,
-        other: Option<IdentList>,
-        is_one_way: bool,
-    },
+    Cut(Link),
+    /// Restores the link between two ends, all links of the first end, or with no end all links.
     Heal(Option<IdentList>, Option<IdentList>),
     /// Waits for a number of ms, or without one until nothing changes any more.
     Wait(Option<Spanned<u64>>),
     /// Says where an earlier write arrives or is lost: "x = 1 reaches Pune".
     Delivery {
-        which: WriteReference,
-        fate: Fate,
+        write: WriteReference,
+        outcome: DeliveryOutcome,
         /// `None` means all replicas that no other line names for this write.
         replicas: Option<IdentList>,
     },
@@ -63,11 +57,28 @@ pub(crate) enum Statement {
         kind: MessageKind,
         from: Ident,
         to: Ident,
-        fate: Fate,
+        outcome: DeliveryOutcome,
     },
 }
 
-/// An assertion that a promise is kept or broken.
+/// The line that declares the kind of replication and the replicas: "leaderless A, B, C  w 2".
+#[derive(Clone, Debug)]
+pub(crate) struct SystemLine {
+    pub system: System,
+    pub replicas: IdentList,
+    pub settings: Vec<Spanned<Setting>>,
+}
+
+/// The network link between two groups of endpoints.
+#[derive(Clone, Debug)]
+pub(crate) struct Link {
+    pub from: IdentList,
+    /// `None` means everybody else.
+    pub to: Option<IdentList>,
+    pub is_one_way: bool,
+}
+
+/// An assertion that a promise, such as linearizability, is kept or broken.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Verdict {
     pub promise: Promise,
@@ -105,6 +116,7 @@ pub(crate) enum Setting {
     Switch(&'static Switch),
     /// A JSON pointer, and its value.
     Field(String, Json),
+    /// The followers whose acknowledgements the leader waits for.
     WaitingFor(Vec<Ident>),
     Preset(Ident),
 }
@@ -127,10 +139,10 @@ pub(crate) struct Operation {
     pub level: Option<Spanned<Level>>,
     /// The client in "after hearing from": this operation causally follows that client's last one.
     pub after: Option<Ident>,
-    pub gets: Option<Gets>,
+    pub expected_reply: Option<ExpectedReply>,
 }
 
-/// "with w 1", or "with r all".
+/// The consistency level of one operation: "with w 1", or "with r all".
 #[derive(Clone, Debug)]
 pub(crate) struct Level {
     /// `w` or `r`.
@@ -141,7 +153,7 @@ pub(crate) struct Level {
 
 /// The reply that an operation is asserted to get.
 #[derive(Clone, Debug)]
-pub(crate) struct Gets {
+pub(crate) struct ExpectedReply {
     pub reply: Spanned<Reply>,
     /// For each value, the key that the line puts before it, as in "gets x = 0".
     pub keys: Vec<Option<Ident>>,
@@ -158,11 +170,11 @@ pub(crate) enum ClientAction {
         /// string in `text`, and name resolution decides.
         value: Json,
     },
-    /// Without keys, it reads those of the last operation.
+    /// A read of these keys, or without any, of those of the last operation.
     Read(Vec<Ident>),
 }
 
-/// What a client gets.
+/// The result of an operation, as its client sees it.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) enum Reply {
     Done,
@@ -188,10 +200,10 @@ pub(crate) enum Fault {
 
 /// What happens to a message or to a write on its way to a replica.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Fate {
+pub(crate) enum DeliveryOutcome {
     Arrives,
-    /// It is lost, but the protocol may send it again.
+    /// Lost, but the protocol may send it again.
     Lost,
-    /// It is lost, and the line asserts that it does not arrive in any other way.
+    /// Lost, and the line asserts that it does not arrive in any other way.
     NeverReaches,
 }

@@ -10,6 +10,7 @@ use super::keywords::Keyword;
 use super::lexer::{Kind, Token};
 use crate::diagnostic::Span;
 
+/// The remaining tokens of a line (`input.input`), and the state that all parsers of the line share (`input.state`).
 pub(super) type Input<'a> = Stateful<&'a [Token<'a>], &'a RefCell<ParseState>>;
 pub(super) type ParseResult<T> = Result<T, EmptyError>;
 
@@ -85,15 +86,21 @@ pub(super) fn keyword<'a>(spellings: Keyword) -> impl Parser<Input<'a>, (), Empt
     move |input: &mut Input<'a>| expect_keyword(input, spellings)
 }
 
+/// Consumes a keyword in any of its spellings, or fails.
 pub(super) fn expect_keyword(input: &mut Input<'_>, spellings: &[&'static str]) -> ParseResult<()> {
     let Some(length) = keyword_length(input.input, spellings) else {
         return fail(input, Expected::Keyword(spellings[0]));
     };
+    consume_as_keyword(input, length);
+    Ok(())
+}
+
+/// Consumes `length` tokens, and records them for highlighting.
+pub(super) fn consume_as_keyword(input: &mut Input<'_>, length: usize) {
     let (taken, rest) = input.input.split_at(length);
     let spans = taken.iter().map(|token| token.span);
     input.state.borrow_mut().keywords.extend(spans);
     input.input = rest;
-    Ok(())
 }
 
 /// Consumes the longest of these keywords that comes next, and returns the value that is paired with it.
@@ -126,6 +133,12 @@ pub(super) fn starts_with_keyword(tokens: &[Token<'_>], spellings: Keyword) -> b
     keyword_length(tokens, spellings).is_some()
 }
 
+pub(super) fn starts_with_any(tokens: &[Token<'_>], keywords: &[Keyword]) -> bool {
+    keywords
+        .iter()
+        .any(|keyword| starts_with_keyword(tokens, keyword))
+}
+
 /// Looks ahead: runs a parser without consuming tokens or recording anything.
 pub(super) fn lookahead<T>(
     tokens: &[Token<'_>],
@@ -151,12 +164,8 @@ pub(super) fn keyword_length(tokens: &[Token<'_>], spellings: &[&str]) -> Option
         for (index, token) in tokens.iter().enumerate() {
             let word = token.text.trim_end_matches([':', '!']).as_bytes();
             let (prefix, after) = rest.split_at_checked(word.len())?;
-            if token.kind != Kind::Word
-                || !word
-                    .iter()
-                    .zip(prefix)
-                    .all(|(a, b)| normalize(*a) == normalize(*b))
-            {
+            let mut pairs = word.iter().zip(prefix);
+            if token.kind != Kind::Word || !pairs.all(|(a, b)| normalize(*a) == normalize(*b)) {
                 return None;
             }
             match after.split_first() {

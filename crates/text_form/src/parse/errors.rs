@@ -3,34 +3,31 @@
 use replication::promise::Promise;
 
 use super::combinators::{Expected, ParseState, keyword_length, starts_with_keyword};
-use super::keywords::{self, NearMatch};
-use super::lexer::{Kind, Token};
-use crate::diagnostic::{Diagnostic, quoted};
+use super::keywords::{self, GETS, NEGATIONS, NearMatch, canonical};
+use super::lexer::{Kind, Token, is_digit};
+use crate::diagnostic::{Diagnostic, Span, quoted};
 
 impl ParseState {
     /// The syntax error of a line that has failed to parse. `tokens` must not be empty.
     pub fn error(&self, tokens: &[Token<'_>]) -> Diagnostic {
-        let stop = tokens.len().saturating_sub(self.tokens_left);
-        let token = tokens[stop.min(tokens.len() - 1)];
+        let failed_index = tokens.len().saturating_sub(self.tokens_left);
+        let token = tokens[failed_index.min(tokens.len() - 1)];
         if token.kind == Kind::Unclosed {
             return token.span.error("this quotation mark is not closed");
         }
-        if self
-            .expected
-            .contains(&Expected::Keyword(keywords::GETS[0]))
+        // An informal word such as "succeeds" stands where `gets` belongs.
+        let rest = &tokens[failed_index..];
+        if self.expected.contains(&Expected::Keyword(canonical(GETS)))
             && let Some((length, meant)) = keywords::OUTCOMES
                 .iter()
-                .find_map(|(words, meant)| Some((keyword_length(&tokens[stop..], words)?, meant)))
+                .find_map(|(spellings, meant)| Some((keyword_length(rest, spellings)?, meant)))
         {
-            let words = token.span.to(tokens[stop + length - 1].span);
-            return words.error(format!("for the end of an operation, write {meant}"));
+            let span = span_of(&rest[..length]);
+            return span.error(format!("for the end of an operation, write {meant}"));
         }
-        let negations = [0, stop].map(|index| {
-            tokens
-                .get(index)
-                .filter(|_| starts_with_keyword(&tokens[index..], keywords::NEGATIONS))
-        });
-        if let [Some(token), _] | [_, Some(token)] = negations
+        // The line begins with a negation, or fails at one.
+        let is_negated = |part: &&[Token<'_>]| starts_with_keyword(part, NEGATIONS);
+        if let Some([token, ..]) = [tokens, rest].into_iter().find(is_negated)
             && !self.expected.contains(&Expected::Promise)
         {
             return token.span.error(format!(
@@ -39,111 +36,81 @@ impl ParseState {
                 quoted(token.text)
             ));
         }
-        if let Some((
-            index,
-            NearMatch {
-                word_count: count,
-                keyword: meant,
-            },
-        )) = self.find_typo(tokens, stop)
-        {
-            let typed: Vec<&str> = tokens[index..index + count]
-                .iter()
-                .map(|token| token.text)
-                .collect();
-            return tokens[index]
-                .span
-                .to(tokens[index + count - 1].span)
-                .error(format!(
-                    "{} is not a word of the text form. Did you mean “{meant}”?",
-                    quoted(&typed.join(" "))
-                ));
+        if let Some((index, near_match)) = self.find_typo(tokens, failed_index) {
+            let typo = &tokens[index..][..near_match.word_count];
+            let meant = near_match.keyword;
+            let words = Vec::from_iter(typo.iter().map(|token| token.text));
+            return span_of(typo).error(format!(
+                "{} is not a word of the text form. Did you mean “{meant}”?",
+                quoted(&words.join(" "))
+            ));
         }
         if self.keywords.is_empty() {
-            return tokens[0].span.to(tokens[tokens.len() - 1].span).error(
+            return span_of(tokens).error(
                 "this line says no event and no setting. A client writes, adds, removes, deletes or reads. A replica crashes, \
                  restarts, pauses, takes over or has a value. Replicas send their messages by themselves: write “x = 1 reaches \
                  Pune” or “wait”. Other lines begin with cut, heal, start, say, expect or #",
             );
         }
-        let allowed: Vec<String> = self
-            .expected
-            .iter()
-            .map(|expected| expected.describe())
-            .collect();
-        let allowed = allowed.join(", ");
+        let allowed = self.expected.iter().map(|expected| expected.describe());
+        let allowed = Vec::from_iter(allowed).join(", ");
         let word = quoted(token.text);
-        let message = match self.tokens_left {
+        let mut message = match self.tokens_left {
             0 => format!("something is missing after {word}: {allowed}"),
             _ => format!("{word} can't stand here. Allowed: {allowed}"),
         };
-        // In "start x = Elm Street", the second word could still be a key.
-        let value_index = stop.checked_sub(if self.expected == [Expected::Punctuation('=')] {
-            2
-        } else {
-            1
-        });
-        let before_value = value_index.and_then(|index| tokens.get(index.checked_sub(1)?));
-        token.span.error(
-            if before_value.is_some_and(|token| token.kind == Kind::Punctuation('='))
-                && token.kind == Kind::Word
-                && !starts_with_keyword(&[token], &["with"])
-            {
-                message + ". A value of several words needs quotation marks"
-            } else {
-                message
-            },
-        )
+        // Is this the second word of a value? In "start x = Elm Street", that could still be a key, so parsing fails one later.
+        let expects_equals = self.expected == [Expected::Punctuation('=')];
+        let equals_index = failed_index.checked_sub(if expects_equals { 3 } else { 2 });
+        if equals_index.is_some_and(|index| tokens[index].kind == Kind::Punctuation('='))
+            && token.kind == Kind::Word
+            && !starts_with_keyword(&[token], &["with"])
+        {
+            message += ". A value of several words needs quotation marks";
+        }
+        token.span.error(message)
     }
 
-    fn is_keyword(&self, token: &Token<'_>) -> bool {
-        self.keywords.contains(&token.span)
-    }
-
-    /// Finds a misspelled keyword, and the index of its first token. It may stand before `stop`, where parsing
-    /// failed, because the parser takes an unknown word for a part of a name.
-    fn find_typo(&self, tokens: &[Token<'_>], stop: usize) -> Option<(usize, NearMatch)> {
-        let texts: Vec<&str> = tokens.iter().map(|token| token.text).collect();
-        let near_match_at = |index: usize, keywords: &mut dyn Iterator<Item = &'static str>| {
-            let is_plain_word = tokens.get(index).is_some_and(|token| {
-                token.kind == Kind::Word
-                    && !self.is_keyword(token)
-                    && !starts_with_keyword(&[*token], keywords::AND)
-            });
-            let meant =
-                keywords::nearest_keyword(&texts[index..], keywords).filter(|_| is_plain_word)?;
-            keyword_length(&tokens[index..], &[meant.keyword])
-                .is_none()
-                .then_some((index, meant))
+    /// Finds a misspelled keyword, and the index of its first token. It may stand before `failed_index`, because the
+    /// parser takes an unknown word for a part of a name.
+    fn find_typo(&self, tokens: &[Token<'_>], failed_index: usize) -> Option<(usize, NearMatch)> {
+        let words: Vec<&str> = tokens.iter().map(|token| token.text).collect();
+        let typo_at = |index: usize, candidates: &mut dyn Iterator<Item = &'static str>| {
+            let token = tokens.get(index)?;
+            let is_plain_word = token.kind == Kind::Word
+                && !self.keywords.contains(&token.span)
+                && !starts_with_keyword(&[*token], keywords::AND);
+            let near_match = keywords::nearest_keyword(&words[index..], candidates)?;
+            let is_exact = keyword_length(&tokens[index..], &[near_match.keyword]).is_some();
+            (is_plain_word && !is_exact).then_some((index, near_match))
         };
-        let mut expected = self
-            .expected
-            .iter()
-            .flat_map(|expectation| match expectation {
-                Expected::Keyword(word) => vec![*word],
-                Expected::Promise => Promise::all()
-                    .flat_map(keywords::promise_spellings)
-                    .collect(),
-                _ => Vec::new(),
-            });
-        let at_failure = near_match_at(stop, &mut expected);
+        let mut expected = self.expected.iter().flat_map(|expected| match expected {
+            Expected::Keyword(word) => vec![*word],
+            Expected::Promise => Promise::all()
+                .flat_map(keywords::promise_spellings)
+                .collect(),
+            _ => Vec::new(),
+        });
+        let at_failure = typo_at(failed_index, &mut expected);
         if !self.keywords.is_empty() {
             return at_failure;
         }
-        let verb =
-            || (1..stop).find_map(|index| near_match_at(index, &mut keywords::event_spellings()));
-        // "Head" and "Follower1" are names.
-        let is_name = tokens[0].text.starts_with(char::is_uppercase)
-            && (tokens[0].text.len() < 5
-                || tokens[0]
-                    .text
-                    .ends_with(|character: char| character.is_ascii_digit()));
-        let opening = || {
-            near_match_at(0, &mut keywords::opening_spellings())
-                .filter(|_| !is_name || tokens.len() == 1)
-        };
-        at_failure.or_else(verb).or_else(opening)
+        // No keyword has matched, so the typo may be in the verb or in the first word. But "Head" and "Follower1" are names.
+        let in_verb =
+            || (1..failed_index).find_map(|index| typo_at(index, &mut keywords::event_spellings()));
+        let begins_with_name = words.len() > 1
+            && words[0].starts_with(char::is_uppercase)
+            && (words[0].len() < 5 || words[0].ends_with(is_digit));
+        match at_failure.or_else(in_verb) {
+            None if !begins_with_name => typo_at(0, &mut keywords::opening_spellings()),
+            typo => typo,
+        }
     }
+}
+
+/// The span from the first token to the last.
+fn span_of(tokens: &[Token<'_>]) -> Span {
+    tokens[0].span.to(tokens[tokens.len() - 1].span)
 }
 
 impl Expected {

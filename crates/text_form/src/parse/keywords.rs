@@ -9,8 +9,12 @@ use super::WriteKind;
 /// All spellings of one keyword. The first is canonical: completion offers it, and generated lines use it.
 pub(crate) type Keyword = &'static [&'static str];
 
+pub(crate) fn canonical(keyword: Keyword) -> &'static str {
+    keyword[0]
+}
+
 pub(crate) const WRITES: Keyword = &["writes", "write", "sets", "puts"];
-/// The key comes first: "sets x to 1".
+/// The verbs after which the key comes first: "sets x to 1".
 pub(crate) const SETS: Keyword = &["sets", "updates", "changes"];
 pub(crate) const INCREMENTS: Keyword = &["increments", "increases"];
 pub(crate) const DECREMENTS: Keyword = &["decrements", "decreases"];
@@ -108,14 +112,14 @@ pub(crate) const FILLERS: Keyword = &[
     "then", "and then", "now", "later", "next", "finally", "also", "again", "too", "still", "already", "just", "soon",
     "immediately", "eventually", "afterwards", "after that", "at last", "at once", "but", "both", "tries to",
 ];
-/// These are ignored too, but at the beginning of a line only before a comma, since "First reader" is a name.
+/// Words that are ignored too, but at the beginning of a line only before a comma, since "First reader" is a name.
 pub(crate) const ORDINALS: Keyword = &["first", "second", "third"];
 /// A line can only say what does happen, so these words get a syntax error of their own.
 #[rustfmt::skip]
 pub(crate) const NEGATIONS: Keyword = &[
     "not", "no", "never", "without", "cannot", "can't", "does", "doesn't", "did", "didn't", "won't",
 ];
-/// Without an error, these would become a part of a client's name.
+/// Words for concurrency, which get a syntax error of their own. They would otherwise become a part of a client's name.
 pub(crate) const MEANWHILE: Keyword = &[
     "meanwhile",
     "concurrently",
@@ -184,7 +188,7 @@ pub(crate) const RETRIES: Keyword = &[
     "retries", "retry", "retried", "retrying", "resends", "re-sends", "resend", "resent", "resubmits", "repeats", "repeat",
     "reissues", "retransmits", "redoes", "replays", "reattempts",
 ];
-/// In a line without a verb of the text form, these mean a retry too.
+/// Words that also mean a retry, in a line without a verb of the text form.
 pub(crate) const AGAIN: Keyword = &["again", "once more", "a second time", "twice"];
 /// Arithmetic for which there is no operation.
 #[rustfmt::skip]
@@ -197,8 +201,8 @@ pub(crate) const ARITHMETIC: Keyword = &[
 #[derive(Debug)]
 pub(crate) struct Switch {
     pub spellings: Keyword,
-    /// What it sets, for each system that supports it.
-    pub sets: &'static [Assignment],
+    /// What the switch sets, for each system that supports it.
+    pub assignments: &'static [Assignment],
 }
 
 /// A field of the scenario that a switch sets in one system.
@@ -210,25 +214,30 @@ pub(crate) struct Assignment {
 }
 
 impl Switch {
-    /// The main field that it sets in a system.
+    pub fn name(&self) -> &'static str {
+        canonical(self.spellings)
+    }
+
+    /// The JSON pointer of the main field that the switch sets in a system.
     pub fn field(&self, system: System) -> Option<&'static str> {
-        let first = self
-            .sets
-            .iter()
-            .find(|assignment| assignment.system == system);
-        first.map(|assignment| assignment.pointer)
+        let first = self.assignments.iter().find(|set| set.system == system);
+        first.map(|set| set.pointer)
     }
 }
 
-pub(crate) const MODE: &str = "/protocol/ack/mode";
+// JSON pointers to fields of the scenario.
+pub(crate) const ACK_MODE: &str = "/protocol/ack/mode";
 const CONFLICTS: &str = "/protocol/conflicts";
 pub(crate) const WRITE_QUORUM: &str = "/protocol/write_quorum";
 const READ_QUORUM: &str = "/protocol/read_quorum";
 pub(crate) const NOT_APPLYING: &str = "/protocol/not_applying";
-pub(crate) const CLOCKS: &str = "/show_clocks";
+pub(crate) const SHOW_CLOCKS: &str = "/show_clocks";
 
-const fn switch(spellings: Keyword, sets: &'static [Assignment]) -> Switch {
-    Switch { spellings, sets }
+const fn switch(spellings: Keyword, assignments: &'static [Assignment]) -> Switch {
+    Switch {
+        spellings,
+        assignments,
+    }
 }
 
 const fn set(system: System, pointer: &'static str, json: &'static str) -> Assignment {
@@ -241,11 +250,11 @@ const fn set(system: System, pointer: &'static str, json: &'static str) -> Assig
 
 #[rustfmt::skip]
 pub(crate) const SWITCHES: &[Switch] = &[
-    switch(&["async", "asynchronous"], &[set(OneLeader, MODE, "\"async\"")]),
-    switch(&["semi-sync", "semi-synchronous", "semisync"], &[set(OneLeader, MODE, "\"semi_sync\"")]),
-    switch(&["sync", "synchronous"], &[set(OneLeader, MODE, "\"sync\"")]),
-    switch(&["majority", "quorum"], &[set(OneLeader, MODE, "\"quorum\"")]),
-    switch(&["raft"], &[set(OneLeader, MODE, "\"quorum\""), set(OneLeader, "/protocol/raft_election", "true")]),
+    switch(&["async", "asynchronous"], &[set(OneLeader, ACK_MODE, "\"async\"")]),
+    switch(&["semi-sync", "semi-synchronous", "semisync"], &[set(OneLeader, ACK_MODE, "\"semi_sync\"")]),
+    switch(&["sync", "synchronous"], &[set(OneLeader, ACK_MODE, "\"sync\"")]),
+    switch(&["majority", "quorum"], &[set(OneLeader, ACK_MODE, "\"quorum\"")]),
+    switch(&["raft"], &[set(OneLeader, ACK_MODE, "\"quorum\""), set(OneLeader, "/protocol/raft_election", "true")]),
     switch(&["confirmed reads"], &[set(OneLeader, "/reads/leader", "\"confirmed\"")]),
     switch(&["uncommitted reads"], &[set(OneLeader, "/protocol/visible", "\"on_append\"")]),
     switch(&["follower reads"], &[set(OneLeader, "/reads/policy", "\"any\"")]),
@@ -268,16 +277,19 @@ pub(crate) const SWITCHES: &[Switch] = &[
     switch(&["write back"], &[set(Leaderless, "/protocol/repair", "\"write_back\"")]),
     switch(&["sloppy quorum", "sloppy", "hinted handoff"], &[set(Leaderless, "/protocol/quorum", "\"sloppy\"")]),
     switch(&["vector clocks"],
-        &[set(OneLeader, CLOCKS, "true"), set(Chain, CLOCKS, "true"), set(ManyLeaders, CLOCKS, "true"), set(Leaderless, CLOCKS, "true")]),
+        &[set(OneLeader, SHOW_CLOCKS, "true"), set(Chain, SHOW_CLOCKS, "true"), set(ManyLeaders, SHOW_CLOCKS, "true"), set(Leaderless, SHOW_CLOCKS, "true")]),
 ];
 
 /// The settings that a number follows, with their JSON pointers.
-pub(crate) const NUMBERS: &[(Keyword, &str)] = &[
+pub(crate) const NUMERIC_SETTINGS: &[(Keyword, &str)] = &[
     (&["w"], "/protocol/w"),
     (&["r"], "/protocol/r"),
     (&["n"], "/protocol/copies"),
     (&["partitions"], "/protocol/partitions"),
 ];
+
+/// The settings `w` and `r`.
+pub(crate) const QUORUM_SETTINGS: &[(Keyword, &str)] = NUMERIC_SETTINGS.split_at(2).0;
 
 /// The words that can stand for the number after `w` and `r`.
 pub(crate) const QUORUMS: &[(Keyword, &str)] =
@@ -338,7 +350,7 @@ pub(crate) fn setting_spellings() -> impl Iterator<Item = &'static str> {
     let all = SWITCHES
         .iter()
         .map(|switch| switch.spellings)
-        .chain(NUMBERS.iter().map(|(word, _)| *word));
+        .chain(NUMERIC_SETTINGS.iter().map(|(word, _)| *word));
     all.chain([FOLLOWERS, WAITING_FOR, PRESET])
         .flatten()
         .copied()
@@ -365,7 +377,7 @@ pub(crate) fn event_spellings() -> impl Iterator<Item = &'static str> {
 
 /// The words with which a line can begin.
 pub(crate) fn opening_spellings() -> impl Iterator<Item = &'static str> {
-    let systems = SYSTEMS.iter().map(|(word, _)| word[0]);
+    let systems = SYSTEMS.iter().map(|(keyword, _)| canonical(keyword));
     let others = [
         "say", "title", "story", "start", "expect", "version", "cut", "heal", "wait", "region",
         "puzzle",
@@ -376,7 +388,7 @@ pub(crate) fn opening_spellings() -> impl Iterator<Item = &'static str> {
 /// A keyword that some words resemble.
 #[derive(Clone, Copy)]
 pub(crate) struct NearMatch {
-    /// How many of the words it stands for.
+    /// How many of the words the keyword stands for.
     pub word_count: usize,
     pub keyword: &'static str,
 }
@@ -390,8 +402,8 @@ pub(crate) fn nearest_keyword(
     let matches = keywords
         .filter(|keyword| keyword.len() > 2)
         .flat_map(|keyword| {
-            (1..=words.len().min(5)).filter_map(move |count| {
-                let given = normalize(&words[..count].join(" "));
+            (1..=words.len().min(5)).filter_map(move |word_count| {
+                let given = normalize(&words[..word_count].join(" "));
                 let typos_max = (keyword.len() / 4).clamp(1, 2);
                 let has_similar_length =
                     given.len() > 2 && given.len().abs_diff(keyword.len()) <= typos_max;
@@ -399,7 +411,7 @@ pub(crate) fn nearest_keyword(
                 (typos <= typos_max).then_some((
                     typos,
                     NearMatch {
-                        word_count: count,
+                        word_count,
                         keyword,
                     },
                 ))
@@ -413,7 +425,7 @@ pub(crate) fn nearest_keyword(
 impl System {
     pub(crate) fn keyword(self) -> &'static str {
         let named = SYSTEMS.iter().find(|(_, system)| *system == self);
-        named.map_or("", |(word, _)| word[0])
+        named.map_or("", |(keyword, _)| canonical(keyword))
     }
 }
 

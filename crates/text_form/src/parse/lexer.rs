@@ -14,9 +14,8 @@ use crate::diagnostic::Span;
 pub(crate) struct Line<'a> {
     pub text: &'a str,
     pub span: Span,
-    /// The capital letter that a lettered list would have at this line. Any other letter is an initial, as in "J.
-    /// Doe".
-    pub letter: char,
+    /// The capital letter that a lettered list would have at this line. Any other letter is an initial, as in "J. Doe".
+    pub list_letter: char,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -32,7 +31,7 @@ pub(super) enum Kind {
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Token<'a> {
     pub kind: Kind,
-    /// Without its quotation marks.
+    /// The text without quotation marks.
     pub text: &'a str,
     pub span: Span,
 }
@@ -40,32 +39,36 @@ pub(super) struct Token<'a> {
 const DOUBLE_QUOTES: [char; 6] = ['"', '“', '”', '„', '«', '»'];
 const SINGLE_QUOTES: [char; 4] = ['\'', '‘', '’', '‚'];
 
-/// The lines of a text, whichever way they end.
+/// The lines of a text, which may end with LF, CRLF or CR.
 pub(crate) fn lines(text: &str) -> impl Iterator<Item = Line<'_>> {
-    let (mut next, mut next_letter) = (Some(0), 'A');
+    let (mut next_start, mut next_letter) = (Some(0), 'A');
     (1..).map_while(move |line| {
-        let start = next?;
+        let start = next_start?;
         let length = text[start..].find(['\n', '\r']);
         let end = length.map_or(text.len(), |length| start + length);
-        next = length.map(|_| end + 1 + usize::from(text[end..].starts_with("\r\n")));
+        next_start = length.map(|_| end + 1 + usize::from(text[end..].starts_with("\r\n")));
         let span = Span { line, start, end };
         let text = &text[start..end];
-        let letter = next_letter;
-        if list_marker(text, letter)
+        let list_letter = next_letter;
+        if list_marker(text, list_letter)
             .trim_start_matches(is_space)
-            .starts_with(letter)
+            .starts_with(list_letter)
         {
-            next_letter = char::from(letter as u8 + 1).min('Z');
+            next_letter = char::from(list_letter as u8 + 1).min('Z');
         }
-        Some(Line { text, span, letter })
+        Some(Line {
+            text,
+            span,
+            list_letter,
+        })
     })
 }
 
 /// The list markers with which a line begins, if any: "-", "1.", "(a)", "iv)" or "Step 2:".
-pub(super) fn list_marker(text: &str, letter: char) -> &str {
+pub(super) fn list_marker(text: &str, list_letter: char) -> &str {
     let mut rest = text;
     while let Some(after) =
-        strip_list_marker(rest.trim_start_matches(is_space), letter, rest == text)
+        strip_list_marker(rest.trim_start_matches(is_space), list_letter, rest == text)
     {
         rest = after;
     }
@@ -73,72 +76,60 @@ pub(super) fn list_marker(text: &str, letter: char) -> &str {
 }
 
 /// The rest of `text` if it begins with a list marker. A bare number is a marker only at the start of a line.
-fn strip_list_marker(text: &str, letter: char, is_first: bool) -> Option<&str> {
+fn strip_list_marker(text: &str, list_letter: char, is_line_start: bool) -> Option<&str> {
     const BULLETS: [char; 13] = [
         '-', '–', '—', '*', '+', '>', '•', '◦', '‣', '▪', '·', '●', '○',
     ];
     if let Some(rest) = text.strip_prefix(BULLETS) {
-        return rest
-            .starts_with(|character: char| is_space(character) || character.is_alphabetic())
-            .then_some(rest);
+        let is_separated = rest.starts_with(|c: char| is_space(c) || c.is_alphabetic());
+        return is_separated.then_some(rest);
     }
-    let is_step = text
-        .get(..5)
-        .is_some_and(|prefix| prefix.eq_ignore_ascii_case("step "));
-    let text = &text[if is_step { 5 } else { 0 }..];
-    let inner = text.trim_start_matches(['(', '[', '（']);
-    let rest = inner.trim_start_matches(|character: char| character.is_ascii_alphanumeric());
-    let label = &inner[..inner.len() - rest.len()];
+    // Any other marker is a label such as "2", "b" or "iv", and then a terminator. "Step " and brackets may precede it.
+    let text = match text.split_at_checked("step ".len()) {
+        Some((prefix, rest)) if prefix.eq_ignore_ascii_case("step ") => rest,
+        _ => text,
+    };
+    let text = text.trim_start_matches(['(', '[', '（']);
+    let mut rest = text.trim_start_matches(|c: char| c.is_ascii_alphanumeric());
+    let label = &text[..text.len() - rest.len()];
+    let (is_number, has_digit) = (label.starts_with(is_digit), label.contains(is_digit));
     // In "1.2 Alice", the number has two parts.
-    let is_number = label.starts_with(|character: char| character.is_ascii_digit());
-    let rest = match rest
-        .strip_prefix('.')
-        .filter(|part| is_number && part.starts_with(|character: char| character.is_ascii_digit()))
+    if is_number
+        && let Some(second_part) = rest.strip_prefix('.')
+        && second_part.starts_with(is_digit)
     {
-        Some(part) => part.trim_start_matches(|character: char| character.is_ascii_digit()),
-        None => rest,
-    };
-    let is_roman = label.len() <= 5 && label.chars().all(|character| "ivxIVX".contains(character));
-    let has_digit = label.contains(|character: char| character.is_ascii_digit());
-    let mut after = rest.chars();
-    let is_marker = match after.next()? {
+        rest = second_part.trim_start_matches(is_digit);
+    }
+    let is_roman = label.len() <= 5 && label.chars().all(|c| "ivxIVX".contains(c));
+    let is_list_letter =
+        label.len() == 1 && label.starts_with(|c: char| c.is_lowercase() || c == list_letter);
+    let terminator = rest.chars().next()?;
+    let is_marker = match terminator {
         ')' | ']' | '）' => has_digit || label.len() == 1 || is_roman,
-        '.' | '．' | '、' => {
-            is_number
-                || is_roman
-                || label.len() == 1
-                    && label.starts_with(|character: char| {
-                        character.is_lowercase() || character == letter
-                    })
-        }
+        '.' | '．' | '、' => is_number || is_roman || is_list_letter,
         ':' => has_digit && label.len() <= 3,
-        gap => {
-            is_space(gap)
-                && is_first
-                && is_number
-                && label.ends_with(|character: char| character.is_ascii_digit())
-        }
+        _ => is_space(terminator) && is_line_start && is_number && label.ends_with(is_digit),
     };
-    let after = if rest.starts_with(is_space) {
-        rest
-    } else {
-        after.as_str()
-    };
-    let is_separated = after.starts_with(|character: char| {
-        is_space(character) || is_number && character.is_uppercase()
-    });
-    (is_marker && is_separated && !label.is_empty()).then_some(after)
+    if !is_space(terminator) {
+        rest = &rest[terminator.len_utf8()..];
+    }
+    let is_separated = rest.starts_with(|c: char| is_space(c) || is_number && c.is_uppercase());
+    (is_marker && is_separated && !label.is_empty()).then_some(rest)
 }
 
 /// Whether the first line that is no comment begins with a word, and is not a field of JSON without its braces.
 pub(crate) fn begins_with_a_word(text: &str) -> bool {
     let mut contents = lines(text).map(|line| {
-        let mark = list_marker(line.text, line.letter);
-        line.text[mark.len()..].trim_start_matches(is_space)
+        let marker = list_marker(line.text, line.list_letter);
+        line.text[marker.len()..].trim_start_matches(is_space)
     });
     let first =
         contents.find(|line| !(line.is_empty() || line.starts_with('#') || line.starts_with("//")));
     first.is_some_and(|line| line.starts_with(char::is_alphabetic) && !line.ends_with('{'))
+}
+
+pub(crate) fn is_digit(character: char) -> bool {
+    character.is_ascii_digit()
 }
 
 pub(super) fn is_space(character: char) -> bool {
@@ -172,8 +163,9 @@ pub(super) fn unquoted(text: &str) -> &str {
 
 type Text<'a> = LocatingSlice<&'a str>;
 
+/// Splits a line into tokens.
 pub(super) fn tokens(line: Line<'_>) -> Vec<Token<'_>> {
-    let locate_error = token.with_span().map(|((kind, text), range)| {
+    let spanned_token = token.with_span().map(|((kind, text), range)| {
         let (start, end) = (line.span.start + range.start, line.span.start + range.end);
         let span = Span {
             start,
@@ -182,7 +174,7 @@ pub(super) fn tokens(line: Line<'_>) -> Vec<Token<'_>> {
         };
         Token { kind, text, span }
     });
-    let mut tokens = repeat(0.., preceded(take_while(0.., is_space), locate_error));
+    let mut tokens = repeat(0.., preceded(take_while(0.., is_space), spanned_token));
     let mut tokens: Vec<Token<'_>> = tokens
         .parse_next(&mut Text::new(line.text))
         .unwrap_or_default();

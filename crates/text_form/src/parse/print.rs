@@ -2,7 +2,7 @@
 
 use serde_json::Value as Json;
 
-use super::{grammar, keywords, lines};
+use super::{canonical, grammar, keywords, lines};
 
 /// Returns the byte offset and the text to insert for a new line after `line_number`. The new line gets the
 /// indentation of that line, and the line ending that the source uses.
@@ -17,10 +17,12 @@ pub(crate) fn line_after(text: &str, line_number: usize, new: &str) -> (usize, S
 
 /// Puts a name or a string in quotation marks only if it would not parse without them.
 fn quote_if_needed(name: &str, parses_unquoted: impl Fn(&str) -> bool) -> String {
-    match (parses_unquoted(name), name.contains('"')) {
-        (true, _) => name.to_owned(),
-        (false, false) => format!("\"{name}\""),
-        (false, true) => format!("«{name}»"),
+    if parses_unquoted(name) {
+        name.to_owned()
+    } else if name.contains('"') {
+        format!("«{name}»")
+    } else {
+        format!("\"{name}\"")
     }
 }
 
@@ -34,9 +36,10 @@ pub(crate) fn print_key(key: &str) -> String {
 
 pub(crate) fn print_value(value: &Json) -> String {
     match value {
-        Json::Null => keywords::NOTHING[0].to_owned(),
+        Json::Null => canonical(keywords::NOTHING).to_owned(),
         Json::String(text) => print_key(text),
         Json::Array(items) => format!("{{{}}}", print_values(items)),
+        // A formula such as "x * 2 + 1" has its key in `saw`.
         Json::Object(formula) => {
             let times = formula.get("times").map(|number| format!(" * {number}"));
             let plus = formula.get("plus").map(|number| match number.as_i64() {

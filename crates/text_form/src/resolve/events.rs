@@ -6,17 +6,19 @@
 use replication::primitives::ids::OpId;
 use serde_json::{Value as Json, json};
 
-use super::{Event, MessageId, Operation, Program, UNSCHEDULED_MS, WAIT_MS_MAX};
+use super::{Event, MessageId, Operation, Program, ReplicaList, UNSCHEDULED_MS, WAIT_MS_MAX};
 use crate::diagnostic::{Diagnostic, Span, quoted};
 use crate::parse::keywords::NOT_APPLYING;
 use crate::parse::{
-    self, ClientAction, Fault, Gets, Ident, IdentList, Reply, Spanned, Statement, System, Verdict,
+    self, ClientAction, ExpectedReply, Fault, Ident, IdentList, Reply, Spanned, Statement, System,
+    Verdict,
 };
 
 /// The offset of a slow or fast clock. It is longer than any figure that has no `wait`.
 const SKEW_MS: i64 = 10_000;
 
 impl Program {
+    /// Lowers one statement. Most add one event, but declarations add none, and a line about several nodes one for each.
     pub(super) fn lower_statement(
         &mut self,
         statement: &Spanned<Statement>,
@@ -24,33 +26,30 @@ impl Program {
         let span = statement.span;
         let event = match &statement.value {
             Statement::Version(_)
-            | Statement::System { .. }
+            | Statement::System(_)
             | Statement::Settings(_)
             | Statement::Region(..) => return Ok(()),
             Statement::Title(text) => return self.put("/title", text.value.clone().into(), span),
             Statement::Story(text) => return self.put("/story", text.value.clone().into(), span),
             Statement::Start(values) => {
-                return values
-                    .iter()
-                    .try_for_each(|(key, value)| self.lower_start(key, value));
+                let mut values = values.iter();
+                return values.try_for_each(|(key, value)| self.lower_start(key, value));
             }
             Statement::Expect(verdicts) => return self.lower_expect(verdicts, span),
+            // A `say` before all events is the opening narration.
             Statement::Say(text)
                 if self.events.is_empty() && self.document["narration"].is_null() =>
             {
-                return self
-                    .push(
-                        "/narration",
-                        json!({ "on": "start", "say": text.value }),
-                        span,
-                    )
-                    .map(drop);
+                let entry = json!({ "on": "start", "say": text.value });
+                return self.append("/narration", entry, span).map(drop);
             }
             Statement::Say(text) => self.add_script_entry(json!({ "say": text.value }), span)?,
             Statement::Operation(operation) => {
                 Event::Operation(self.lower_operation(operation, span)?)
             }
-            Statement::Gets(client, gets) => return self.lower_gets(client, gets),
+            Statement::Gets(client, expected_reply) => {
+                return self.lower_gets(client, expected_reply);
+            }
             Statement::Fault(nodes, fault) => {
                 for node in &nodes.value {
                     let event = self.lower_fault(node, *fault, span)?;
@@ -58,19 +57,15 @@ impl Program {
                 }
                 return Ok(());
             }
-            Statement::Cut {
-                one,
-                other,
-                is_one_way,
-            } => {
-                let mut entry = self.link_entry("cut", Some(one), other.as_ref())?;
-                if *is_one_way {
+            Statement::Cut(link) => {
+                let mut entry = self.link_entry("cut", Some(&link.from), link.to.as_ref())?;
+                if link.is_one_way {
                     entry["one_way"] = true.into();
                 }
                 self.add_script_entry(entry, span)?
             }
-            Statement::Heal(one, other) => {
-                let entry = self.link_entry("heal", one.as_ref(), other.as_ref())?;
+            Statement::Heal(from, to) => {
+                let entry = self.link_entry("heal", from.as_ref(), to.as_ref())?;
                 self.add_script_entry(entry, span)?
             }
             Statement::Wait(Some(Spanned { value: ms, span })) if *ms > WAIT_MS_MAX => {
@@ -80,21 +75,17 @@ impl Program {
                 )));
             }
             Statement::Wait(ms) => {
+                // A failover may happen during the wait, so "the leader" no longer names a known replica.
                 self.symbols.roles.clear();
                 Event::Wait(ms.as_ref().map(|ms| ms.value))
             }
             Statement::Has(replicas, assertions) => {
-                for replica in self.symbols.resolve_replicas(replicas)?.value {
+                for replica in self.symbols.resolve_replicas(replicas)?.ids() {
                     for (key, values) in assertions {
-                        let (replica, key, values) = (
-                            replica.value,
-                            self.symbols.resolve_key(key)?,
-                            values.clone(),
-                        );
                         let event = Event::Has {
                             replica,
-                            key,
-                            values,
+                            key: self.symbols.resolve_key(key)?,
+                            values: values.clone(),
                         };
                         self.events.push(Spanned { value: event, span });
                     }
@@ -102,10 +93,10 @@ impl Program {
                 return Ok(());
             }
             Statement::Delivery {
-                which,
-                fate,
+                write,
+                outcome,
                 replicas,
-            } => match self.lower_delivery(which, *fate, replicas.as_ref(), span)? {
+            } => match self.lower_delivery(write, *outcome, replicas.as_ref(), span)? {
                 Some(event) => event,
                 None => return Ok(()),
             },
@@ -114,19 +105,15 @@ impl Program {
                 kind,
                 from,
                 to,
-                fate,
+                outcome,
             } => {
-                let (from, to) = (
-                    self.symbols.resolve_endpoint(from)?,
-                    self.symbols.resolve_endpoint(to)?,
-                );
-                let which = MessageId {
+                let id = MessageId {
                     kind: *kind,
-                    from,
-                    to,
+                    from: self.symbols.resolve_endpoint(from)?,
+                    to: self.symbols.resolve_endpoint(to)?,
                     number: number.unwrap_or(1),
                 };
-                let is_same = |event: &&Spanned<Event>| matches!(&event.value, Event::Message { which: other, .. } if *other == which);
+                let is_same = |event: &&Spanned<Event>| matches!(&event.value, Event::Message { id: other, .. } if *other == id);
                 if let Some(earlier) = self.events.iter().find(is_same) {
                     let line = earlier.span.line;
                     return Err(span.error(format!(
@@ -134,9 +121,9 @@ impl Program {
                     )));
                 }
                 Event::Message {
-                    which,
+                    id,
                     is_numbered: number.is_some(),
-                    fate: *fate,
+                    outcome: *outcome,
                 }
             }
         };
@@ -157,36 +144,28 @@ impl Program {
         verdicts: &[Spanned<Verdict>],
         span: Span,
     ) -> Result<(), Diagnostic> {
-        for Spanned {
-            value: verdict,
-            span,
-        } in verdicts
-        {
-            let mut all_verdicts = self
-                .expected
-                .iter()
-                .flat_map(|line| &line.value)
-                .chain(verdicts);
-            if let Some(earlier) = all_verdicts
-                .find(|other| other.value.promise == verdict.promise)
-                .filter(|other| other.span != *span)
+        for &Spanned { value, span } in verdicts {
+            let earlier = self.expect_lines.iter().flat_map(|line| &line.value);
+            let mut all = earlier.chain(verdicts);
+            if let Some(first) = all.find(|other| other.value.promise == value.promise)
+                && first.span != span
             {
-                let line = earlier.span.line;
+                let line = first.span.line;
                 return Err(
                     span.error(format!("line {line} has a verdict on this promise already"))
                 );
             }
-            let list = if verdict.is_broken {
+            let list = if value.is_broken {
                 "/expect/broken"
             } else {
                 "/expect/kept"
             };
-            self.push(list, verdict.promise.name().into(), *span)?;
-            if !verdict.promise.is_standard() {
-                self.push("/watch", verdict.promise.name().into(), *span)?;
+            self.append(list, value.promise.name().into(), span)?;
+            if !value.promise.is_standard() {
+                self.append("/watch", value.promise.name().into(), span)?;
             }
         }
-        self.expected.push(Spanned {
+        self.expect_lines.push(Spanned {
             value: verdicts.to_vec(),
             span,
         });
@@ -195,12 +174,10 @@ impl Program {
 
     fn add_script_entry(&mut self, fields: Json, span: Span) -> Result<Event, Diagnostic> {
         let mut entry = json!({ "at_ms": UNSCHEDULED_MS });
-        fields
-            .as_object()
-            .into_iter()
-            .flatten()
-            .for_each(|(name, value)| entry[name] = value.clone());
-        self.push("/script", entry, span).map(Event::Scripted)
+        for (name, value) in fields.as_object().into_iter().flatten() {
+            entry[name] = value.clone();
+        }
+        self.append("/script", entry, span).map(Event::Scripted)
     }
 
     fn lower_fault(&mut self, node: &Ident, fault: Fault, span: Span) -> Result<Event, Diagnostic> {
@@ -209,10 +186,10 @@ impl Program {
             | Fault::FastClock
             | Fault::TakeOver
             | Fault::StopApplying
-            | Fault::ApplyAgain => self
-                .symbols
-                .replica_name(self.symbols.resolve_replica(node)?)
-                .to_owned(),
+            | Fault::ApplyAgain => {
+                let replica = self.symbols.resolve_replica(node)?;
+                self.symbols.replica_name(replica).to_owned()
+            }
             _ => self.symbols.resolve_node(node)?,
         };
         let entry = match fault {
@@ -265,32 +242,31 @@ impl Program {
     fn link_entry(
         &mut self,
         verb: &str,
-        one: Option<&IdentList>,
-        other: Option<&IdentList>,
+        from: Option<&IdentList>,
+        to: Option<&IdentList>,
     ) -> Result<Json, Diagnostic> {
-        let one = one
+        let from = from
             .map(|end| self.symbols.resolve_endpoints(end))
             .transpose()?;
-        let other = other
-            .map(|end| {
-                self.symbols
-                    .resolve_other_end(end, one.as_deref().unwrap_or_default())
-            })
+        let first_end = from.as_deref().unwrap_or_default();
+        let to = to
+            .map(|end| self.symbols.resolve_other_end(end, first_end))
             .transpose()?;
-        let mut entry = json!({ verb: one.as_ref().map_or(json!("all"), |end| json!(end)) });
-        if let Some(other) = &other {
-            entry["from"] = json!(other);
+        let mut entry = json!({ verb: from.as_ref().map_or(json!("all"), |end| json!(end)) });
+        if let Some(to) = &to {
+            entry["from"] = json!(to);
         }
         let includes = |end: &Option<Vec<String>>, name: &String| {
             end.as_ref().is_none_or(|all| all.contains(name))
         };
+        // Both verbs replace what earlier lines have said about these links.
         self.cuts.retain(|[a, b]| {
-            !(includes(&one, a) && includes(&other, b) || includes(&one, b) && includes(&other, a))
+            !(includes(&from, a) && includes(&to, b) || includes(&from, b) && includes(&to, a))
         });
-        if let ("cut", Some(one), Some(other)) = (verb, &one, &other) {
-            let pairs = one
+        if let ("cut", Some(from), Some(to)) = (verb, &from, &to) {
+            let pairs = from
                 .iter()
-                .flat_map(|a| other.iter().map(move |b| [a.clone(), b.clone()]));
+                .flat_map(|a| to.iter().map(move |b| [a.clone(), b.clone()]));
             self.cuts.extend(pairs);
         }
         Ok(entry)
@@ -314,9 +290,7 @@ impl Program {
                         value: source.to_owned(),
                         span,
                     })?;
-                    let mut earlier =
-                        (0..self.events.len()).filter_map(|event| self.operation(event));
-                    if !earlier.any(|operation| {
+                    if !self.operations().any(|operation| {
                         operation.op.client == client
                             && operation.change.is_none()
                             && operation.keys.contains(&source)
@@ -338,25 +312,21 @@ impl Program {
                 (keys, None)
             }
         };
-        let via = parsed
-            .via
-            .as_ref()
-            .map(|via| self.symbols.resolve_replica(via))
+        let via = parsed.via.as_ref();
+        let via = via
+            .map(|name| self.symbols.resolve_replica(name))
             .transpose()?;
-        let read_from = parsed
-            .read_from
-            .as_ref()
-            .map(|replicas| self.symbols.resolve_replicas(replicas))
-            .transpose()?;
+        let read_from = self.resolve_optional_list(&parsed.read_from)?;
+        let read_from = Vec::from_iter(read_from.iter().flat_map(ReplicaList::ids));
         // With many leaders, a client is placed in the region of the first leader that it uses.
-        let first = via.or(read_from.as_ref().map(|replicas| replicas.value[0].value));
+        let target = via.or(read_from.first().copied());
         let client_entry = &mut self.document["clients"][usize::from(client.0)];
         if self.system == System::ManyLeaders
-            && let Some(first) = first
+            && let Some(target) = target
         {
-            let used = self.symbols.replica_name(first);
+            let target_name = self.symbols.replica_name(target);
             if client_entry["does"] == json!([]) && client_entry["region"].is_null() {
-                client_entry["region"] = used.into();
+                client_entry["region"] = target_name.into();
             }
             let home = client_entry["region"]
                 .as_str()
@@ -364,17 +334,14 @@ impl Program {
             self.crosses_a_cut |= self
                 .cuts
                 .iter()
-                .any(|pair| *pair == [home, used] || *pair == [used, home]);
+                .any(|pair| *pair == [home, target_name] || *pair == [target_name, home]);
         }
         if let Some(via) = via {
             step["via"] = self.symbols.replica_name(via).into();
         }
-        if let Some(replicas) = &read_from {
-            step["ask"] = replicas
-                .value
-                .iter()
-                .map(|replica| self.symbols.replica_name(replica.value))
-                .collect();
+        if !read_from.is_empty() {
+            let names = read_from.iter().map(|id| self.symbols.replica_name(*id));
+            step["ask"] = names.collect();
         }
         if let Some(id) = &parsed.id {
             step["idempotency_key"] = id.value.clone().into();
@@ -382,47 +349,45 @@ impl Program {
         let predecessor = parsed
             .after
             .as_ref()
-            .map(|predecessor| self.last_operation_of(predecessor));
+            .map(|name| self.last_operation_of(name));
         let predecessor = predecessor.transpose()?;
         if let Some(OpId { client, number }) = predecessor {
-            let name = &self.symbols.clients[usize::from(client.0)];
+            let name = self.symbols.client_name(client);
             step["after"] = json!({ "client": name, "step": number });
         }
-        let number = self.push(&format!("/clients/{}/does", client.0), step, span)? as u32;
+        let number = self.append(&format!("/clients/{}/does", client.0), step, span)? as u32;
         if number == 0 {
             self.source_map
                 .push((format!("/clients/{}", client.0), parsed.client.span));
         }
-        let reaching = parsed
-            .reaching
-            .as_ref()
-            .map(|replicas| self.symbols.resolve_replicas(replicas))
-            .transpose()?;
+        let reaching = self.resolve_optional_list(&parsed.reaching)?;
+        let expected = parsed.expected_reply.as_ref();
+        let reply = expected.map(|reply| self.resolve_reply(reply, &keys));
         Ok(Operation {
             op: OpId { client, number },
-            gets: parsed
-                .gets
-                .as_ref()
-                .map(|gets| self.resolve_reply(gets, &keys))
-                .transpose()?,
+            expected_reply: reply.transpose()?,
             keys,
             change,
-            is_routed: first.is_some(),
-            read_from: read_from
-                .iter()
-                .flat_map(|replicas| &replicas.value)
-                .map(|replica| replica.value)
-                .collect(),
+            is_routed: target.is_some(),
+            read_from,
             reaching,
             quorum: None,
             predecessor: predecessor.map(|op| op.client),
         })
     }
 
+    fn resolve_optional_list(
+        &self,
+        names: &Option<IdentList>,
+    ) -> Result<Option<ReplicaList>, Diagnostic> {
+        let resolve = |names| self.symbols.resolve_replicas(names);
+        names.as_ref().map(resolve).transpose()
+    }
+
     /// The last operation of a client so far.
     fn last_operation_of(&self, client: &Ident) -> Result<OpId, Diagnostic> {
         let id = self.symbols.resolve_client(client)?;
-        let mut ops = (0..self.events.len()).filter_map(|event| Some(self.operation(event)?.op));
+        let mut ops = self.operations().map(|operation| operation.op);
         let error = || client.span.error("this client has no read or write above");
         ops.rfind(|op| op.client == id).ok_or_else(error)
     }
@@ -434,43 +399,50 @@ impl Program {
                 .map(|key| self.symbols.resolve_key(key))
                 .collect();
         }
-        let last = (0..self.events.len())
-            .rev()
-            .find_map(|event| self.operation(event));
+        let last = self.operations().next_back();
         let keys = last.map(|operation| operation.keys.clone());
         keys.ok_or_else(|| span.error("no line above names a key. Add one, as in “for x”"))
     }
 
     /// Attaches a `gets` that stands on a line of its own to the client's last operation.
-    fn lower_gets(&mut self, client: &Ident, gets: &Gets) -> Result<(), Diagnostic> {
+    fn lower_gets(
+        &mut self,
+        client: &Ident,
+        expected_reply: &ExpectedReply,
+    ) -> Result<(), Diagnostic> {
         let id = self.symbols.resolve_client(client)?;
         let mut earlier =
             (0..self.events.len()).filter_map(|event| Some((event, self.operation(event)?)));
         let pending = earlier
             .rfind(|(_, operation)| operation.op.client == id)
-            .filter(|(_, operation)| operation.gets.is_none());
+            .filter(|(_, operation)| operation.expected_reply.is_none());
         let (event, operation) = pending.ok_or_else(|| {
             client
                 .span
                 .error("this client has no read or write above whose result is still open")
         })?;
-        let reply = self.resolve_reply(gets, &operation.keys)?;
+        let reply = self.resolve_reply(expected_reply, &operation.keys)?;
         if let Event::Operation(operation) = &mut self.events[event].value {
-            operation.gets = Some(reply);
+            operation.expected_reply = Some(reply);
         }
         Ok(())
     }
 
     /// The expected reply of an operation on `keys`, with its values sorted into the order of those keys.
-    fn resolve_reply(&self, gets: &Gets, keys: &[String]) -> Result<Spanned<Reply>, Diagnostic> {
-        let mut reply = gets.reply.clone();
+    fn resolve_reply(
+        &self,
+        expected_reply: &ExpectedReply,
+        keys: &[String],
+    ) -> Result<Spanned<Reply>, Diagnostic> {
+        let mut reply = expected_reply.reply.clone();
         let Reply::Values(values) = &mut reply.value else {
             return Ok(reply);
         };
         let mut sorted: Vec<(usize, Json)> = Vec::new();
-        for (index, (ident, value)) in gets.keys.iter().zip(values.drain(..)).enumerate() {
+        for (index, (ident, value)) in expected_reply.keys.iter().zip(values.drain(..)).enumerate()
+        {
             let named = ident.as_ref().map(|ident| {
-                super::symbols::position(keys, &ident.value).ok_or_else(|| {
+                super::symbols::find_name(keys, &ident.value).ok_or_else(|| {
                     let key = quoted(&ident.value);
                     ident.span.error(format!(
                         "{key} is not a key of this operation. Allowed: {}",

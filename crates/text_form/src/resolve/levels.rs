@@ -7,7 +7,7 @@ use crate::diagnostic::Diagnostic;
 use crate::parse::{Level, Spanned, Statement, System};
 
 impl Program {
-    /// Gives each operation its own W or R. The settings must be applied already.
+    /// Sets the W or R (the quorum size) of each operation that names one. The settings must be applied already.
     pub(super) fn lower_levels(
         &mut self,
         statements: &[Spanned<Statement>],
@@ -16,53 +16,49 @@ impl Program {
             let Statement::Operation(parsed) = &statement.value else {
                 continue;
             };
-            let Some(Spanned {
-                value: Level { field, size },
-                span,
-            }) = &parsed.level
-            else {
+            let Some(Spanned { value, span }) = &parsed.level else {
                 continue;
             };
-            let refuse = |why: &str| {
+            let Level { field, size } = value;
+            let reject = |why: &str| {
                 let size = size.as_str().map_or(size.to_string(), str::to_owned);
                 Err(span.error(format!("“with {field} {size}” is not allowed{why}")))
             };
             if self.system != System::Leaderless {
                 let system = self.system.keyword();
-                return refuse(&format!(
+                return reject(&format!(
                     " with “{system}”: only with “leaderless” does an operation have its own W or R"
                 ));
             }
             let copies = self.scenario(self.document.clone())?.structure.copies;
-            let event = self
-                .events
-                .iter_mut()
-                .find(|event| event.span == statement.span);
+            let mut events = self.events.iter_mut();
+            let event = events.find(|event| event.span == statement.span);
             let Some(Event::Operation(operation)) = event.map(|event| &mut event.value) else {
                 continue;
             };
             match (*field, &operation.change) {
-                ("r", Some(_)) => return refuse(" on a write. A write takes “with w”"),
-                ("w", None) => return refuse(" on a read. A read takes “with r”"),
+                ("r", Some(_)) => return reject(" on a write. A write takes “with w”"),
+                ("w", None) => return reject(" on a read. A read takes “with r”"),
                 _ => {}
             }
             let size = size.as_u64().or(named_quorum(size, copies.into()));
             let Some(size) = size.filter(|size| (1..=copies.into()).contains(size)) else {
-                return refuse(&format!(
+                return reject(&format!(
                     ". Allowed: a whole number from 1 to {copies} (the copies), majority or all"
                 ));
             };
-            if (1..size).contains(&(operation.read_from.len() as u64)) {
-                return refuse(&format!(
+            let asked_count = operation.read_from.len() as u64;
+            if asked_count > 0 && asked_count < size {
+                return reject(&format!(
                     " here: the read must then ask at least {size} copies. Name more after “from”"
                 ));
             }
             operation.quorum = Some(size as u8);
-            let step = format!(
+            let pointer = format!(
                 "/clients/{}/does/{}/{field}",
                 operation.op.client.0, operation.op.number
             );
-            self.put(&step, size.into(), *span)?;
+            self.put(&pointer, size.into(), *span)?;
         }
         Ok(())
     }

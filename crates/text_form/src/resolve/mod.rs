@@ -27,7 +27,10 @@ use replication::scenario::{Scenario, pointer};
 use serde_json::{Value as Json, json};
 
 use crate::diagnostic::{Diagnostic, Span};
-use crate::parse::{self, Fate, Reply, Spanned, Statement, System, Verdict, keywords, print_name};
+use crate::parse::{
+    self, DeliveryOutcome, Reply, Spanned, Statement, System, Verdict, canonical, keywords,
+    print_name,
+};
 use crate::{BYTES_MAX, EVENTS_MAX, VERSION};
 pub(crate) use symbols::SymbolTable;
 
@@ -42,8 +45,8 @@ pub(crate) struct Program {
     pub symbols: SymbolTable,
     /// In source order. Everywhere in this crate, an event is identified by its index here.
     pub events: Vec<Spanned<Event>>,
-    /// The lines of `expect`.
-    pub expected: Vec<Spanned<Vec<Spanned<Verdict>>>>,
+    /// The verdicts of each `expect` line.
+    pub expect_lines: Vec<Spanned<Vec<Spanned<Verdict>>>>,
     /// How long a `wait` without a duration runs at most, and how long replicas get to converge at the end.
     pub wait_ms: u64,
     /// Whether the leader has the default timeouts of the text form, and not those of a preset or of `set`.
@@ -54,9 +57,9 @@ pub(crate) struct Program {
     pub source_map: Vec<(String, Span)>,
     /// The pairs of endpoints whose link is cut after the statements that are lowered so far.
     cuts: Vec<[String; 2]>,
-    /// With many leaders: whether they apply one common log.
+    /// With many leaders: whether they refuse conflicting writes and apply one common log, as Galera does.
     refuses_conflicts: bool,
-    /// With many leaders: whether a client uses a leader from which its own is cut.
+    /// With many leaders: whether a client uses a leader that is cut from its home leader.
     crosses_a_cut: bool,
 }
 
@@ -68,16 +71,17 @@ pub(crate) enum Event {
     /// An earlier write arrives at some replicas, or is lost. `write` is the index of that write's event.
     Delivery {
         write: usize,
-        fate: Fate,
+        outcome: DeliveryOutcome,
         replicas: ReplicaList,
         /// The line names no replica, so it applies to all to which the write is sent.
         applies_to_all: bool,
     },
     /// One message arrives or is lost.
     Message {
-        which: MessageId,
+        id: MessageId,
+        /// Whether the line has an ordinal, as in "the 2nd ack".
         is_numbered: bool,
-        fate: Fate,
+        outcome: DeliveryOutcome,
     },
     /// Asserts what a replica holds.
     Has {
@@ -91,23 +95,34 @@ pub(crate) enum Event {
 
 pub(crate) type ReplicaList = Spanned<Vec<Spanned<NodeId>>>;
 
+impl ReplicaList {
+    pub fn ids(&self) -> impl Iterator<Item = NodeId> {
+        self.value.iter().map(|replica| replica.value)
+    }
+
+    pub fn contains(&self, replica: NodeId) -> bool {
+        self.ids().any(|id| id == replica)
+    }
+}
+
+/// A client's read or write.
 pub(crate) struct Operation {
     pub op: OpId,
     pub keys: Vec<String>,
     /// For a write: the field of the scenario's step, and the value. `None` for a read.
     pub change: Option<(&'static str, Json)>,
-    /// Whether its line says to which replicas it goes.
+    /// Whether the line names the replicas that get the request, with `via` or `from`.
     pub is_routed: bool,
     /// The replicas after `from`, which a read asks.
     pub read_from: Vec<NodeId>,
     /// The replicas that a write reaches at once. Its messages to the others are held back.
     pub reaching: Option<ReplicaList>,
-    /// Its own W or R, from "with w 1".
+    /// The W or R of this operation alone, from "with w 1".
     pub quorum: Option<u8>,
     /// The client in "after hearing from".
     pub predecessor: Option<ClientId>,
-    /// The reply that its line asserts.
-    pub gets: Option<Spanned<Reply>>,
+    /// The reply that the text asserts.
+    pub expected_reply: Option<Spanned<Reply>>,
 }
 
 /// Identifies a message as the scenario's `deliveries` do: the `number`th of its kind on its link.
@@ -120,9 +135,9 @@ pub(crate) struct MessageId {
 }
 
 impl MessageId {
-    /// The source line that gives this message this fate.
-    pub fn line(&self, fate: Fate) -> String {
-        let verb = if fate == Fate::Arrives {
+    /// Prints the line that says that this message arrives or is lost.
+    pub fn print_line(&self, outcome: DeliveryOutcome) -> String {
+        let verb = if outcome == DeliveryOutcome::Arrives {
             keywords::ARRIVES
         } else {
             keywords::IS_LOST
@@ -132,7 +147,7 @@ impl MessageId {
             "the {} {} from {from} to {to} {}",
             keywords::ordinal(self.number),
             self.kind.name(),
-            verb[0]
+            canonical(verb)
         )
     }
 }
@@ -209,12 +224,39 @@ pub(crate) fn source_of<'a>(
     enclosing.max_by_key(|(pointer, _)| pointer.len())
 }
 
+/// The step of an operation in a scenario's JSON document.
+pub(crate) fn client_step(document: &Json, op: OpId) -> &Json {
+    &document["clients"][usize::from(op.client.0)]["does"][op.number as usize]
+}
+
+pub(crate) fn client_step_mut(document: &mut Json, op: OpId) -> &mut Json {
+    &mut document["clients"][usize::from(op.client.0)]["does"][op.number as usize]
+}
+
 impl Program {
+    pub fn event(&self, event: usize) -> Option<&Event> {
+        Some(&self.events.get(event)?.value)
+    }
+
     pub fn operation(&self, event: usize) -> Option<&Operation> {
-        match &self.events[event].value {
+        match self.event(event)? {
             Event::Operation(operation) => Some(operation),
             _ => None,
         }
+    }
+
+    pub fn operations(&self) -> impl DoubleEndedIterator<Item = &Operation> {
+        (0..self.events.len()).filter_map(|event| self.operation(event))
+    }
+
+    /// The [`Operation::change`] of an event, if it is a write.
+    pub fn change(&self, event: usize) -> Option<&(&'static str, Json)> {
+        self.operation(event)?.change.as_ref()
+    }
+
+    /// The [`Operation::reaching`] of an event, if it is a write that has that clause.
+    pub fn reaching(&self, event: usize) -> Option<&ReplicaList> {
+        self.operation(event)?.reaching.as_ref()
     }
 
     pub fn is_say(&self, event: usize) -> bool {
@@ -223,9 +265,7 @@ impl Program {
 
     /// The last source line of an event. The line after a write belongs to it if it says which replicas it reaches.
     pub fn last_line_of(&self, event: usize) -> usize {
-        let reaching = self
-            .operation(event)
-            .and_then(|operation| operation.reaching.as_ref());
+        let reaching = self.reaching(event);
         reaching.map_or(self.events[event].span.line, |replicas| replicas.span.line)
     }
 
@@ -250,21 +290,13 @@ impl Program {
     }
 
     /// Appends to a list in the document, records the entry in the source map, and returns its index.
-    fn push(&mut self, pointer: &str, value: Json, source: Span) -> Result<usize, Diagnostic> {
-        let length = self
-            .document
-            .pointer(pointer)
-            .and_then(Json::as_array)
-            .map(Vec::len);
-        if length.is_none() {
+    fn append(&mut self, pointer: &str, value: Json, source: Span) -> Result<usize, Diagnostic> {
+        if !self.document.pointer(pointer).is_some_and(Json::is_array) {
             self.put(pointer, json!([]), source)?;
         }
-        let index = length.unwrap_or(0);
-        if let Some(list) = self
-            .document
-            .pointer_mut(pointer)
-            .and_then(Json::as_array_mut)
-        {
+        let mut index = 0;
+        if let Some(Json::Array(list)) = self.document.pointer_mut(pointer) {
+            index = list.len();
             list.push(value);
         }
         self.source_map.push((format!("{pointer}/{index}"), source));

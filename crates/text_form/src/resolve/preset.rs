@@ -1,29 +1,10 @@
-//! Finds the preset that a text names, and checks that it is for the text's system.
+//! Checks that the preset of a text (the settings of a real system, such as MongoDB) is for its kind of replication.
 
-use replication::scenario::presets::{Preset, presets, without_edition};
-use text::suggestion::nearest;
+use replication::scenario::presets::Preset;
 
 use super::{SymbolTable, settings};
-use crate::diagnostic::{Diagnostic, Span, quoted};
-use crate::parse::{Ident, Setting, Spanned, Statement, System, print_name};
-
-pub(super) fn named(word: &Ident) -> Result<Spanned<Preset>, Diagnostic> {
-    let name = word.value.to_lowercase();
-    let value = Preset::named(&name).map_err(|error| {
-        let all = presets();
-        let ids: Vec<&str> = all.iter().map(|preset| &*preset.id).collect();
-        let given = quoted(&word.value);
-        word.span.error(match nearest(&name, &ids) {
-            _ if ids.contains(&without_edition(&name)) => error.message,
-            Some(meant) => format!("{given} is not a preset. Did you mean “{meant}”?"),
-            None => format!("{given} is not a preset. Allowed: {}", ids.join(", ")),
-        })
-    })?;
-    Ok(Spanned {
-        value,
-        span: word.span,
-    })
-}
+use crate::diagnostic::{Diagnostic, Span};
+use crate::parse::{Setting, Spanned, Statement, System, print_name};
 
 /// Rejects a preset of another system, with a correction. `declaration` is the system's keyword with its replicas.
 pub(super) fn check_system(
@@ -32,41 +13,45 @@ pub(super) fn check_system(
     symbols: &SymbolTable,
     declaration: Span,
 ) -> Result<(), Diagnostic> {
-    let named = settings::all(statements)
+    let mentions = settings::all(statements)
         .filter_map(|setting| Some((setting, settings::preset_in(setting)?)));
-    let Some((setting, Ok(preset))) = named
+    let last = mentions
         .last()
-        .map(|(setting, name)| (setting, Preset::named(&name)))
-    else {
+        .map(|(setting, name)| (setting, Preset::named(&name)));
+    let Some((setting, Ok(preset))) = last else {
         return Ok(());
     };
-    let needed = match &*preset.kind {
+    let preset_system = match &*preset.kind {
         "single_leader" => System::OneLeader,
         "multi_leader" => System::ManyLeaders,
         _ => System::Leaderless,
     };
     // `set` may go on to change whatever a chain does not allow.
-    let is_chain_by_set = (system, needed) == (System::Chain, System::OneLeader)
+    let is_chain_by_set = (system, preset_system) == (System::Chain, System::OneLeader)
         && matches!(setting.value, Setting::Field(..));
-    if system == needed || is_chain_by_set {
+    if system == preset_system || is_chain_by_set {
         return Ok(());
     }
-    let mut error = settings::unsupported_setting(&preset.id, system, &[needed], setting.span);
+    let mut error =
+        settings::unsupported_setting(&preset.id, system, &[preset_system], setting.span);
     // MySQL can have several leaders, so the author keeps them.
     if system == System::ManyLeaders && preset.id.starts_with("mysql") {
-        let mut instead = "preset mysql-multi-primary";
+        let mut replacement = "preset mysql-multi-primary";
         if !preset.id.starts_with("mysql-group-replication") {
             error.message += ". Two asynchronous sources have no preset: each keeps the last write to arrive. \
                 Group Replication has “preset mysql-multi-primary”";
-            instead = "last to arrive wins";
+            replacement = "last to arrive wins";
         }
-        return Err(error.corrected(setting.span, instead.to_owned()));
+        return Err(error.with_correction(setting.span, replacement.to_owned()));
     }
     // A sloppy quorum needs a replica that can stand in.
     let protocol = &preset.fields()["protocol"];
     let count_min = protocol["copies"].as_u64().unwrap_or(2) as usize
         + usize::from(protocol["quorum"] == "sloppy");
-    Err(error.corrected(declaration, print_declaration(needed, symbols, count_min)))
+    Err(error.with_correction(
+        declaration,
+        print_declaration(preset_system, symbols, count_min),
+    ))
 }
 
 /// Declares the text's replicas for another system, with more of them if there are fewer than `count_min`.
@@ -81,10 +66,6 @@ fn print_declaration(system: System, symbols: &SymbolTable, count_min: usize) ->
     } else {
         ", "
     };
-    format!(
-        "{} {}{separator}{}",
-        system.keyword(),
-        names[0],
-        names[1..].join(", ")
-    )
+    let (first, others) = (&names[0], names[1..].join(", "));
+    format!("{} {}{separator}{}", system.keyword(), first, others)
 }

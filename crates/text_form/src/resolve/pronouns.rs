@@ -14,26 +14,27 @@ pub(super) fn resolve(statements: &mut [Spanned<Statement>]) -> Result<(), Diagn
             Statement::Gets(client, _) => client,
             _ => continue,
         };
-        let pronoun = PRONOUNS
-            .iter()
-            .find(|pronoun| pronoun.eq_ignore_ascii_case(&client.value));
         let is_unquoted = client.span.range().len() == client.value.len();
-        match (pronoun.filter(|_| is_unquoted), &names[..]) {
-            (Some(_), []) => return Ok(()),
-            (Some(pronoun), [only]) if *first_pronoun.get_or_insert(pronoun) == pronoun => {
+        let is_used = |pronoun: &&str| is_unquoted && pronoun.eq_ignore_ascii_case(&client.value);
+        let Some(pronoun) = PRONOUNS.into_iter().find(is_used) else {
+            if super::symbols::find_name(&names, &client.value).is_none() {
+                names.push(client.value.clone());
+            }
+            continue;
+        };
+        match &names[..] {
+            [] => return Ok(()),
+            // A second pronoun, as in "she" and then "he", would mean another client.
+            [only] if *first_pronoun.get_or_insert(pronoun) == pronoun => {
                 client.value.clone_from(only)
             }
-            (Some(_), _) => {
+            _ => {
                 return Err(client.span.error(format!(
                     "it is not clear who {} is. Write the name, such as {}",
                     quoted(&client.value),
                     names.join(" or ")
                 )));
             }
-            (None, _) if super::symbols::position(&names, &client.value).is_none() => {
-                names.push(client.value.clone())
-            }
-            (None, _) => {}
         }
     }
     Ok(())

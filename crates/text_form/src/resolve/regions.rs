@@ -1,4 +1,4 @@
-//! Resolves the lines that place replicas, managers and clients in regions.
+//! Resolves the lines that place replicas, managers and clients in regions, such as "region Europe has Oslo, Bergen".
 
 use replication::scenario::limits;
 use serde_json::{Value as Json, json};
@@ -18,6 +18,7 @@ pub(super) struct Field {
 struct Member<'a> {
     name: String,
     region_index: usize,
+    /// The name of the region in that line.
     region: &'a Ident,
 }
 
@@ -40,7 +41,7 @@ pub(super) fn resolve_regions(
         let Statement::Region(region, idents) = &statement.value else {
             continue;
         };
-        let name = match system {
+        let region_name = match system {
             System::ManyLeaders => leader_of(symbols, region, &idents.value)?,
             _ => declare_region(symbols, &mut regions, region)?,
         };
@@ -52,43 +53,39 @@ pub(super) fn resolve_regions(
                     .span
                     .error(format!("line {line} says already where {member} is")));
             }
-            if let Some(client) = symbols::position(&symbols.clients, &member) {
-                fields.push(Field {
-                    pointer: format!("/clients/{client}/region"),
-                    value: json!(name),
-                    span: ident.span,
-                });
-            } else if symbols.managers.contains(&member) {
-                fields.push(Field {
-                    pointer: "/protocol/manager_region".to_owned(),
-                    value: json!(name),
-                    span: ident.span,
-                });
-            }
+            let pointer = match symbols::find_name(&symbols.clients, &member) {
+                Some(client) => Some(format!("/clients/{client}/region")),
+                None if symbols.managers.contains(&member) => {
+                    Some("/protocol/manager_region".to_owned())
+                }
+                // Replicas are placed below, all together.
+                None => None,
+            };
+            fields.extend(pointer.map(|pointer| Field {
+                pointer,
+                value: json!(region_name),
+                span: ident.span,
+            }));
             members.push(Member {
                 name: member,
-                region_index: symbols::position(&regions, &name).unwrap_or(0),
+                region_index: symbols::find_name(&regions, &region_name).unwrap_or(0),
                 region,
             });
         }
     }
-    let Some(Member { region: first, .. }) =
-        members.first().filter(|_| system != System::ManyLeaders)
-    else {
+    if members.is_empty() || system == System::ManyLeaders {
         return Ok(fields);
-    };
+    }
+    let first_span = members[0].region.span;
     let mut groups: Vec<Group> = Vec::new();
     for replica in &symbols.replicas {
         let error = || {
-            first.span.error(format!(
+            first_span.error(format!(
                 "{replica} is in no region. If there are regions, each replica needs one"
             ))
         };
-        let region_index = members
-            .iter()
-            .find(|member| member.name == *replica)
-            .ok_or_else(error)?
-            .region_index;
+        let member = members.iter().find(|member| member.name == *replica);
+        let region_index = member.ok_or_else(error)?.region_index;
         match groups
             .iter_mut()
             .find(|group| group.region_index == region_index)
@@ -100,25 +97,21 @@ pub(super) fn resolve_regions(
             }),
         }
     }
-    if let Some(Member { region: empty, .. }) = members.iter().find(|member| {
-        groups
-            .iter()
-            .all(|group| group.region_index != member.region_index)
-    }) {
-        return Err(empty.span.error(format!(
+    let has_group = |index| groups.iter().any(|group| group.region_index == index);
+    if let Some(Member { region, .. }) = members
+        .iter()
+        .find(|member| !has_group(member.region_index))
+    {
+        return Err(region.span.error(format!(
             "{} has no replica. Each region needs one",
-            quoted(&empty.value)
+            quoted(&region.value)
         )));
     }
-    let sorted: Vec<String> = groups
-        .iter()
-        .flat_map(|group| &group.replicas)
-        .cloned()
-        .collect();
+    let sorted = Vec::from_iter(groups.iter().flat_map(|group| group.replicas.clone()));
     if system == System::Chain && sorted != symbols.replicas {
-        return Err(first
-            .span
-            .error("in a chain, the replicas of a region must follow one another"));
+        return Err(
+            first_span.error("in a chain, the replicas of a region must follow one another")
+        );
     }
     let list = groups
         .iter()
@@ -126,7 +119,7 @@ pub(super) fn resolve_regions(
     fields.push(Field {
         pointer: "/regions".to_owned(),
         value: list.collect(),
-        span: first.span,
+        span: first_span,
     });
     (symbols.replicas, symbols.regions) = (sorted, regions);
     Ok(fields)
@@ -144,7 +137,7 @@ fn declare_region(
         )));
     }
     symbols::declare(regions, ident, *limits::REGIONS.end(), "region")?;
-    Ok(regions[symbols::position(regions, &ident.value).unwrap_or(0)].clone())
+    Ok(regions[symbols::find_name(regions, &ident.value).unwrap_or(0)].clone())
 }
 
 /// With many leaders, each leader is a region, so a line can only place clients at one. Returns that leader's name.
@@ -153,8 +146,9 @@ fn leader_of(
     region: &Ident,
     members: &[Ident],
 ) -> Result<String, Diagnostic> {
-    match (symbols.resolve_replica(region), members.iter().all(|ident| symbols.resolve_client(ident).is_ok())) {
-        (Ok(leader), true) => Ok(symbols.replica_name(leader).to_owned()),
+    let is_client = |ident| symbols.resolve_client(ident).is_ok();
+    match symbols.resolve_replica(region) {
+        Ok(leader) if members.iter().all(is_client) => Ok(symbols.replica_name(leader).to_owned()),
         _ => Err(region.span.error(format!(
             "with “leaders”, each leader is a region of its own. To say where a client lives, write “{} is in {}”",
             symbols.clients.first().map_or("Alice", String::as_str),
@@ -168,9 +162,12 @@ impl Program {
     /// gives the regions names of their own, so that a cut between two replicas cuts no client.
     pub(super) fn separate_leaders_from_regions(&mut self) {
         let rename = |name: &mut Json| {
-            if let Some(leader) = name
-                .as_str()
-                .filter(|name| self.symbols.replicas.iter().any(|replica| replica == name))
+            if let Some(leader) = name.as_str()
+                && self
+                    .symbols
+                    .replicas
+                    .iter()
+                    .any(|replica| replica == leader)
             {
                 *name = format!("near {leader}").into();
             }

@@ -12,7 +12,7 @@ impl Program {
         let (pointer, span) = source_of(&self.source_map, &error.pointer)
             .cloned()
             .unwrap_or_default();
-        match reworded(self, &error.pointer) {
+        match reworded_message(self, &error.pointer) {
             Some(message) => span.error(message),
             None if pointer.is_empty() => span.error(error.to_string()),
             None => span.error(&error.message),
@@ -22,7 +22,7 @@ impl Program {
 
 /// A message in the terms of the text form, for errors whose own message names a JSON field or type. The cause is
 /// inferred from the rejected pointer and from the document's value there.
-fn reworded(program: &Program, pointer: &str) -> Option<&'static str> {
+fn reworded_message(program: &Program, pointer: &str) -> Option<&'static str> {
     let (document, protocol) = (&program.document, &program.document["protocol"]);
     let value = document.pointer(pointer)?;
     let parent = document.pointer(pointer.rsplit_once('/')?.0)?;
@@ -46,7 +46,7 @@ fn reworded(program: &Program, pointer: &str) -> Option<&'static str> {
             "a line adds or removes one item. For a whole set, write, for example, “writes cart = {tea, jam}”"
         }
         [.., "write" | "add" | "insert" | "remove", key]
-            if protocol["conflicts"] == "merge" && is_changed_in_two_ways(document, key) =>
+            if protocol["conflicts"] == "merge" && mixes_change_kinds(document, key) =>
         {
             "with “merge”, all lines must change a key in one way: by writing it, by adding numbers, or by adding and removing items"
         }
@@ -68,7 +68,7 @@ fn reworded(program: &Program, pointer: &str) -> Option<&'static str> {
 
 /// Whether the clients mix writes, counter updates and set updates on one key. `key` is escaped as in a JSON
 /// pointer.
-fn is_changed_in_two_ways(document: &Json, key: &str) -> bool {
+fn mixes_change_kinds(document: &Json, key: &str) -> bool {
     let clients = document["clients"].as_array().into_iter().flatten();
     let steps = clients
         .filter_map(|client| client["does"].as_array())
@@ -78,9 +78,7 @@ fn is_changed_in_two_ways(document: &Json, key: &str) -> bool {
             .clone()
             .any(|step| step.pointer(&format!("/{field}/{key}")).is_some())
     };
-    let ways: [&[&str]; 3] = [&["write"], &["add"], &["insert", "remove"]];
-    ways.iter()
-        .filter(|fields| fields.iter().any(is_used))
-        .count()
-        > 1
+    let kinds: [&[&str]; 3] = [&["write"], &["add"], &["insert", "remove"]];
+    let used_kinds = kinds.iter().filter(|fields| fields.iter().any(is_used));
+    used_kinds.count() > 1
 }

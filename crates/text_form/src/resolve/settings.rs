@@ -1,13 +1,16 @@
-//! Applies the settings. Keywords such as `sync` and `set` lines override the values of a preset.
+//! Writes the settings of a text into the scenario's JSON document.
+//!
+//! A preset gives the values of a real system. Switches such as `sync`, numbers such as `w 2`, and `set /pointer = value`
+//! lines override them.
 
-use replication::scenario::presets::Preset;
-use replication::scenario::presets::named_quorum;
+use replication::scenario::presets::{Preset, named_quorum, presets, without_edition};
 use serde_json::{Value as Json, json};
+use text::suggestion::nearest;
 
-use super::{Event, Program, preset};
+use super::{Event, Operation, Program, client_step_mut};
 use crate::diagnostic::{Diagnostic, Span, quoted};
-use crate::parse::keywords::NUMBERS;
-use crate::parse::{ClientAction, Setting, Spanned, Statement, System};
+use crate::parse::keywords::{NUMERIC_SETTINGS, canonical};
+use crate::parse::{ClientAction, Ident, IdentList, Setting, Spanned, Statement, System};
 
 /// The default of [`Program::wait_ms`]. It outlasts the default timeouts of the text form.
 const WAIT_MS: u64 = 15_000;
@@ -28,7 +31,8 @@ pub(crate) fn all(statements: &[Spanned<Statement>]) -> impl Iterator<Item = &Sp
     statements
         .iter()
         .flat_map(|statement| match &statement.value {
-            Statement::System { settings, .. } | Statement::Settings(settings) => &settings[..],
+            Statement::System(line) => &line.settings[..],
+            Statement::Settings(settings) => settings,
             _ => &[],
         })
 }
@@ -47,16 +51,31 @@ pub(super) fn preset_in(setting: &Spanned<Setting>) -> Option<String> {
     }
 }
 
+/// Looks up a preset. The error suggests a similar name.
+fn resolve_preset(ident: &Ident) -> Result<Spanned<Preset>, Diagnostic> {
+    let name = ident.value.to_lowercase();
+    let value = Preset::named(&name).map_err(|error| {
+        let all = presets();
+        let ids: Vec<&str> = all.iter().map(|preset| &*preset.id).collect();
+        let given = quoted(&ident.value);
+        ident.span.error(match nearest(&name, &ids) {
+            _ if ids.contains(&without_edition(&name)) => error.message,
+            Some(meant) => format!("{given} is not a preset. Did you mean “{meant}”?"),
+            None => format!("{given} is not a preset. Allowed: {}", ids.join(", ")),
+        })
+    })?;
+    let span = ident.span;
+    Ok(Spanned { value, span })
+}
+
+/// The error for a setting that only the `allowed` systems support.
 pub(super) fn unsupported_setting(
     word: &str,
     system: System,
     allowed: &[System],
     span: Span,
 ) -> Diagnostic {
-    let allowed: Vec<String> = allowed
-        .iter()
-        .map(|system| quoted(system.keyword()))
-        .collect();
+    let allowed = Vec::from_iter(allowed.iter().map(|system| quoted(system.keyword())));
     span.error(format!(
         "“{word}” is not allowed with “{}”: only with {}",
         system.keyword(),
@@ -65,12 +84,12 @@ pub(super) fn unsupported_setting(
 }
 
 impl<'a> Settings<'a> {
-    pub fn of(statements: &'a [Spanned<Statement>]) -> Result<Self, Diagnostic> {
+    pub fn new(statements: &'a [Spanned<Statement>]) -> Result<Self, Diagnostic> {
         let mut presets = all(statements).filter_map(|setting| match &setting.value {
             Setting::Preset(word) => Some(word),
             _ => None,
         });
-        let preset = presets.next().map(preset::named).transpose()?;
+        let preset = presets.next().map(resolve_preset).transpose()?;
         if let Some(duplicate) = presets.next() {
             return Err(duplicate.span.error("a figure has one preset"));
         }
@@ -87,15 +106,16 @@ impl<'a> Settings<'a> {
     }
 
     fn switch(&self, word: &str) -> Option<&Spanned<Setting>> {
-        all(self.statements)
-            .find(|setting| matches!(setting.value, Setting::Switch(switch) if switch.spellings[0] == word))
+        all(self.statements).find(
+            |setting| matches!(setting.value, Setting::Switch(switch) if switch.name() == word),
+        )
     }
 
     pub fn has_switch(&self, word: &str) -> bool {
         self.switch(word).is_some()
     }
 
-    /// What `set`, a number or the preset gives this field.
+    /// The value that `set`, a numeric setting or else the preset gives the field at this JSON pointer.
     pub fn field(&self, pointer: &str) -> Option<&Json> {
         let explicit = all(self.statements).filter_map(|setting| match &setting.value {
             Setting::Field(field, value) if field == pointer => Some(value),
@@ -111,14 +131,18 @@ impl<'a> Settings<'a> {
         explicit.last().or(preset.map(|(_, value)| value))
     }
 
+    /// The value for [`Program::wait_ms`].
     pub fn wait_ms(&self) -> u64 {
+        if !self.has_preset() {
+            return WAIT_MS;
+        }
         let timeouts = [
             self.field("/protocol/failure_timeout_ms"),
             self.field("/protocol/gossip_ms"),
             self.field("/protocol/ack").map(|ack| &ack["timeout_ms"]),
         ];
         let timeouts = timeouts.into_iter().filter_map(|timeout| timeout?.as_u64());
-        let longest = timeouts.max().filter(|_| self.has_preset()).unwrap_or(0);
+        let longest = timeouts.max().unwrap_or(0);
         longest
             .saturating_mul(WAIT_TIMEOUTS)
             .clamp(WAIT_MS, super::WAIT_MS_MAX)
@@ -126,81 +150,86 @@ impl<'a> Settings<'a> {
 
     /// Writes the settings into the document, after all events are lowered.
     pub fn apply(&self, program: &mut Program) -> Result<(), Diagnostic> {
-        let statements = self.statements;
-        let reads = statements
+        let operations = self
+            .statements
             .iter()
             .filter_map(|statement| match &statement.value {
-                // A read with its own R says nothing about that of the others.
-                Statement::Operation(operation) if operation.level.is_none() => {
-                    operation.read_from.as_ref()
-                }
+                Statement::Operation(operation) => Some(operation),
                 _ => None,
             });
-        let smallest_read = reads.min_by_key(|from| from.value.len());
-        let is_unrouted_read = |statement: &Spanned<Statement>| match &statement.value {
-            Statement::Operation(operation) => {
-                matches!(operation.action, ClientAction::Read(_)) && operation.read_from.is_none()
-            }
-            _ => false,
-        };
-        if program.system == System::OneLeader
-            && smallest_read.is_some()
-            && !statements.iter().any(is_unrouted_read)
-        {
+        // The shortest list after `from`. A read with its own R says nothing about that of the others.
+        let smallest_read = operations
+            .clone()
+            .filter(|operation| operation.level.is_none())
+            .filter_map(|operation| operation.read_from.as_ref())
+            .min_by_key(|from| from.value.len());
+        let has_unrouted_read = operations.clone().any(|operation| {
+            matches!(operation.action, ClientAction::Read(_)) && operation.read_from.is_none()
+        });
+        if program.system == System::OneLeader && smallest_read.is_some() && !has_unrouted_read {
             // Every read names its replica. With that as the policy, "read from the leader" can be offered as a fix.
             program.document["reads"] = json!({ "policy": "any" });
             program.document["knobs"] = json!(["/reads/policy"]);
         }
-        if let Some(Spanned {
-            value: preset,
-            span,
-        }) = &self.preset
-        {
-            program.put("/preset", preset.id.clone().into(), *span)?;
-            if preset.nodes().is_some() {
+        if let Some(preset) = &self.preset {
+            program.put("/preset", preset.value.id.clone().into(), preset.span)?;
+            if preset.value.nodes().is_some() {
                 program.document["protocol"]["nodes"] = program.symbols.replicas.len().into();
             }
         }
         if program.system == System::Leaderless {
-            let is_routed = |statement: &Spanned<Statement>| matches!(&statement.value, Statement::Operation(operation) if operation.via.is_some());
+            let has_via = operations.clone().any(|operation| operation.via.is_some());
             // A version vector counts the writes that each replica has coordinated.
-            if statements.iter().any(is_routed)
-                || self.has_switch("version vectors")
-                || self.has_preset()
-            {
+            if has_via || self.has_switch("version vectors") || self.has_preset() {
                 program.document["protocol"]["coordinator"] = "node".into();
                 choose_coordinators(program);
             }
             if !self.has_switch("sloppy quorum") && !self.has_preset() {
+                // A coordinator considers a silent replica down only after a minute.
                 program.document["protocol"]["doubt_after_ms"] = 60_000.into();
             }
             program.document["knobs"] = json!(["/protocol/w", "/protocol/r"]);
-            if let Some(from) = smallest_read.filter(|_| !self.has_preset()) {
+            if let Some(from) = smallest_read
+                && !self.has_preset()
+            {
                 program.put("/protocol/r", from.value.len().into(), from.span)?;
             }
             self.check_replication_factor(program.symbols.replicas.len() as u64)?;
         }
-        for Spanned {
-            value: setting,
-            span,
-        } in all(statements)
-        {
-            for (pointer, value) in fields(program, setting, *span)? {
-                program.put(pointer, value, *span)?;
+        for setting in all(self.statements) {
+            for (pointer, value) in fields(program, &setting.value, setting.span)? {
+                program.put(pointer, value, setting.span)?;
             }
         }
         self.complete_ack(program);
-        let r = program
-            .document
-            .pointer("/protocol/r")
-            .or(self.field("/protocol/r"));
-        let replication_factor = program
-            .document
-            .pointer("/protocol/copies")
-            .or(self.field("/protocol/copies"));
-        let replication_factor = replication_factor.and_then(Json::as_u64);
-        if let Some((from, r)) = smallest_read
-            .zip(r.and_then(|r| r.as_u64().or_else(|| named_quorum(r, replication_factor?))))
+        if let Some(from) = smallest_read {
+            self.check_read_quorum(program, from)?;
+        }
+
+        let is_replaced = |event: &&Spanned<Event>| {
+            let pointer = match &event.value {
+                Event::Operation(Operation { op, .. }) => {
+                    format!("/clients/{}/does/{}", op.client.0, op.number)
+                }
+                Event::Scripted(entry) => format!("/script/{entry}"),
+                _ => return false,
+            };
+            program.document.pointer(&pointer).is_none()
+        };
+        match program.events.iter().find(is_replaced) {
+            Some(Spanned { span, .. }) => {
+                Err(span.error("a line with “set” has replaced this event"))
+            }
+            None => Ok(()),
+        }
+    }
+
+    /// Rejects a read that asks fewer than R replicas.
+    fn check_read_quorum(&self, program: &Program, from: &IdentList) -> Result<(), Diagnostic> {
+        let field = |pointer| program.document.pointer(pointer).or(self.field(pointer));
+        let replication_factor = field("/protocol/copies").and_then(Json::as_u64);
+        if let Some(r) = field("/protocol/r")
+            && let Some(r) = r.as_u64().or_else(|| named_quorum(r, replication_factor?))
             && (from.value.len() as u64) < r
             && r <= program.symbols.replicas.len() as u64
         {
@@ -208,26 +237,7 @@ impl<'a> Settings<'a> {
                 "R is {r}, so a read asks at least {r} copies. Name more, or lower r"
             )));
         }
-        let is_in_document = |event: &Spanned<Event>| match &event.value {
-            Event::Operation(operation) => program
-                .document
-                .pointer(&format!(
-                    "/clients/{}/does/{}",
-                    operation.op.client.0, operation.op.number
-                ))
-                .is_some(),
-            Event::Scripted(entry) => program
-                .document
-                .pointer(&format!("/script/{entry}"))
-                .is_some(),
-            _ => true,
-        };
-        match program.events.iter().find(|event| !is_in_document(event)) {
-            Some(event) => Err(event
-                .span
-                .error("a line with “set” has replaced this event")),
-            None => Ok(()),
-        }
+        Ok(())
     }
 
     /// A scenario's `ack` replaces the whole of its preset's. So if `set` has changed only a detail, the rest is copied.
@@ -248,23 +258,22 @@ impl<'a> Settings<'a> {
 
     /// Rejects a replication factor that does not fit the number of replicas.
     fn check_replication_factor(&self, replicas: u64) -> Result<(), Diagnostic> {
-        let replicas = self
-            .field("/protocol/nodes")
-            .filter(|_| !self.has_preset())
-            .and_then(Json::as_u64)
-            .unwrap_or(replicas);
+        let replicas = match self.field("/protocol/nodes").and_then(Json::as_u64) {
+            Some(nodes) if !self.has_preset() => nodes,
+            _ => replicas,
+        };
         let replication_factor = self.field("/protocol/copies").and_then(Json::as_u64);
-        let preset = self.preset.as_ref().map(|preset| preset.span);
+        let preset_span = self.preset.as_ref().map(|preset| preset.span);
         let is_sloppy = self
             .field("/protocol/quorum")
             .is_some_and(|quorum| quorum == "sloppy");
-        let sloppy = self
-            .switch("sloppy quorum")
-            .map(|setting| setting.span)
-            .or(preset.filter(|_| is_sloppy));
-        let has_other_preset = !self.has_preset() && !self.preset_fields.is_empty();
-        match (replication_factor.unwrap_or(replicas), sloppy, preset) {
-            (replication_factor, Some(span), _) if replication_factor >= replicas && !has_other_preset => Err(span.error(format!(
+        let sloppy_span = match self.switch("sloppy quorum") {
+            None if is_sloppy => preset_span,
+            switch => switch.map(|setting| setting.span),
+        };
+        let has_preset_by_set = !self.has_preset() && !self.preset_fields.is_empty();
+        match (replication_factor.unwrap_or(replicas), sloppy_span, preset_span) {
+            (replication_factor, Some(span), _) if replication_factor >= replicas && !has_preset_by_set => Err(span.error(format!(
                 "a sloppy quorum needs a replica that can stand in, so N must be below the number of replicas. Here N is \
                  {replication_factor}, with {replicas} replicas. Write, for example, “leaderless 5 copies  n 3”"
             ))),
@@ -278,30 +287,28 @@ impl<'a> Settings<'a> {
 
 /// Without `via`, a request goes to the first replica that its line names, or to where the client's last one went.
 fn choose_coordinators(program: &mut Program) {
-    let mut last = vec![json!(program.symbols.replicas[0]); program.symbols.clients.len()];
+    let mut last_coordinator =
+        vec![json!(program.symbols.replicas[0]); program.symbols.clients.len()];
     for event in &program.events {
         let Event::Operation(operation) = &event.value else {
             continue;
         };
         let client = usize::from(operation.op.client.0);
-        let step = &mut program.document["clients"][client]["does"][operation.op.number as usize];
-        let reached = operation
-            .reaching
-            .as_ref()
-            .and_then(|replicas| replicas.value.first());
-        let reached = reached.map(|replica| json!(program.symbols.replica_name(replica.value)));
+        let step = client_step_mut(&mut program.document, operation.op);
+        let reached = operation.reaching.iter().flat_map(|list| list.ids()).next();
+        let reached = reached.map(|replica| json!(program.symbols.replica_name(replica)));
         let named = step
             .get("via")
             .or(step.pointer("/ask/0"))
             .cloned()
             .or(reached);
-        last[client] = named.unwrap_or_else(|| last[client].take());
-        step["via"] = last[client].clone();
+        last_coordinator[client] = named.unwrap_or_else(|| last_coordinator[client].take());
+        step["via"] = last_coordinator[client].clone();
     }
 }
 
 /// The setting to recommend to an author who writes `w` for a system with a leader.
-fn ack_mode(w: u64, replicas: u64) -> &'static str {
+fn recommended_ack_mode(w: u64, replicas: u64) -> &'static str {
     match w {
         0 | 1 => "“async”: the leader waits for no follower",
         _ if w >= replicas => "“sync”: the leader waits for all followers",
@@ -321,10 +328,10 @@ fn fields<'a>(
         |word: &str, allowed: &[System]| unsupported_setting(word, program.system, allowed, span);
     match setting {
         Setting::Field(pointer, value) => {
-            let word = NUMBERS
+            let word = NUMERIC_SETTINGS
                 .iter()
                 .find(|(_, field)| field == pointer)
-                .map(|(word, _)| word[0]);
+                .map(|(keyword, _)| canonical(keyword));
             match (word, program.system) {
                 (Some("partitions"), System::OneLeader | System::Chain) | (None, _) => {}
                 (Some(word @ "partitions"), _) => {
@@ -334,7 +341,7 @@ fn fields<'a>(
                 (Some("w"), System::OneLeader) => {
                     let replicas = program.symbols.replicas.len() as u64;
                     let w = value.as_u64().or_else(|| named_quorum(value, replicas));
-                    let mode = ack_mode(w.unwrap_or(0), replicas);
+                    let mode = recommended_ack_mode(w.unwrap_or(0), replicas);
                     return Err(span.error(format!(
                         "“w” is allowed only with “leaderless”. With “leader”, write {mode}"
                     )));
@@ -353,17 +360,13 @@ fn fields<'a>(
             Ok(vec![("/protocol/ack", ack)])
         }
         Setting::Switch(switch) => {
-            let mut systems: Vec<System> = switch
-                .sets
-                .iter()
-                .map(|assignment| assignment.system)
-                .collect();
+            let mut systems = Vec::from_iter(switch.assignments.iter().map(|set| set.system));
             systems.dedup();
             if !systems.contains(&program.system) {
-                return Err(unsupported_setting(switch.spellings[0], &systems));
+                return Err(unsupported_setting(switch.name(), &systems));
             }
             let assignments = switch
-                .sets
+                .assignments
                 .iter()
                 .filter(|assignment| assignment.system == program.system);
             let parse_json =

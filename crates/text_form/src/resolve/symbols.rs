@@ -7,7 +7,7 @@ use text::suggestion::nearest;
 use super::ReplicaList;
 use crate::diagnostic::{Diagnostic, quoted};
 
-use crate::parse::{Ident, IdentList, Spanned, keywords, print_name};
+use crate::parse::{Ident, IdentList, Spanned, canonical, keywords, print_name};
 
 pub(super) const MANAGER: &str = "manager";
 
@@ -26,7 +26,8 @@ pub(crate) struct SymbolTable {
     pub(super) roles: Vec<(&'static str, String)>,
 }
 
-pub(super) fn position(names: &[String], name: &str) -> Option<usize> {
+/// The index of a name, ignoring letter case.
+pub(super) fn find_name(names: &[String], name: &str) -> Option<usize> {
     let name = name.to_lowercase();
     names.iter().position(|known| known.to_lowercase() == name)
 }
@@ -36,58 +37,58 @@ pub(super) fn is_reserved(name: &str) -> bool {
     ["leader", "all", "proxy", MANAGER].contains(&name)
 }
 
-/// The index of an identifier in `names`. The error suggests a similar keyword or name, if there is one.
+/// The index of an identifier in `names`. A leading "the" is optional.
 fn lookup(names: &[String], ident: &Ident, description: &str) -> Result<usize, Diagnostic> {
-    let parts: Vec<&str> = ident.value.split(' ').collect();
-    let bare = match &parts[..] {
+    let words: Vec<&str> = ident.value.split(' ').collect();
+    let bare = match &words[..] {
         [article, rest @ ..] if article.eq_ignore_ascii_case("the") => rest.join(" "),
         // The first manager has no number.
         [name, "1"] if name.eq_ignore_ascii_case(MANAGER) => MANAGER.to_owned(),
         _ => ident.value.clone(),
     };
-    let found = position(names, &ident.value).or_else(|| position(names, &bare));
-    found.ok_or_else(|| {
-        let lower: Vec<String> = names.iter().map(|name| name.to_lowercase()).collect();
-        let lower: Vec<&str> = lower.iter().map(String::as_str).collect();
-        let meant = nearest(&ident.value, &lower).and_then(|meant| position(names, meant));
-        let is_known_prefix = |count: &usize| position(names, &parts[..*count].join(" ")).is_some();
-        let first = (1..parts.len()).rfind(is_known_prefix).unwrap_or(1);
-        let mut rests = (first..parts.len()).map(|count| &parts[count..]);
-        let keyword = rests.find_map(|rest| {
-            Some((
-                rest,
-                keywords::nearest_keyword(rest, keywords::event_spellings())?,
-            ))
-        });
-        ident.span.error(match (keyword, meant) {
-            (Some((rest, near)), _) => format!(
-                "{} is not a word of the text form. Did you mean “{}”?",
-                quoted(&rest[..near.word_count].join(" ")),
-                near.keyword
-            ),
-            (_, Some(index)) => format!(
-                "{} is not {description}. Did you mean “{}”?",
-                quoted(&ident.value),
-                names[index]
-            ),
-            _ if names.is_empty() => {
-                format!(
-                    "{} is not {description}: the text has none",
-                    quoted(&ident.value)
-                )
-            }
-            _ => format!(
-                "{} is not {description}. Allowed: {}",
-                quoted(&ident.value),
-                names.join(", ")
-            ),
-        })
+    let found = find_name(names, &ident.value).or_else(|| find_name(names, &bare));
+    found.ok_or_else(|| unknown_name_error(names, ident, description))
+}
+
+/// Suggests a similar keyword or name, if there is one. `description` is what was expected, such as "a replica".
+fn unknown_name_error(names: &[String], ident: &Ident, description: &str) -> Diagnostic {
+    let lowercase: Vec<String> = names.iter().map(|name| name.to_lowercase()).collect();
+    let lowercase: Vec<&str> = lowercase.iter().map(String::as_str).collect();
+    let similar_name = nearest(&ident.value, &lowercase).and_then(|name| find_name(names, name));
+    // A misspelled keyword becomes a part of the name before it, as in "Oslo crashs". So look after any known name.
+    let words: Vec<&str> = ident.value.split(' ').collect();
+    let is_known_prefix = |count: &usize| find_name(names, &words[..*count].join(" ")).is_some();
+    let start = (1..words.len()).rfind(is_known_prefix).unwrap_or(1);
+    let similar_keyword = (start..words.len()).find_map(|index| {
+        let near_match = keywords::nearest_keyword(&words[index..], keywords::event_spellings())?;
+        Some((
+            words[index..][..near_match.word_count].join(" "),
+            near_match.keyword,
+        ))
+    });
+    let name = quoted(&ident.value);
+    ident.span.error(match (similar_keyword, similar_name) {
+        (Some((typo, keyword)), _) => format!(
+            "{} is not a word of the text form. Did you mean “{}”?",
+            quoted(&typo),
+            keyword
+        ),
+        (_, Some(index)) => format!(
+            "{} is not {description}. Did you mean “{}”?",
+            name, names[index]
+        ),
+        _ if names.is_empty() => format!("{} is not {description}: the text has none", name),
+        _ => format!(
+            "{} is not {description}. Allowed: {}",
+            name,
+            names.join(", ")
+        ),
     })
 }
 
 impl SymbolTable {
     pub(super) fn add_client(&mut self, ident: &Ident) -> Result<(), Diagnostic> {
-        if position(&self.replicas, &ident.value).is_some() {
+        if find_name(&self.replicas, &ident.value).is_some() {
             let name = quoted(&ident.value);
             return Err(ident.span.error(format!(
                 "{name} is a replica. Only clients read and write: give this one a name of its own"
@@ -102,16 +103,16 @@ impl SymbolTable {
 
     /// Replaces a role such as "the leader" by the replica that has it, unless a declared name shadows the role.
     fn resolve_role(&self, ident: &Ident) -> Ident {
-        let is_taken = |name: &str| {
-            [&self.replicas, &self.clients]
-                .iter()
-                .any(|all| position(all, name).is_some())
+        let is_declared = |name: &str| {
+            find_name(&self.replicas, name)
+                .or(find_name(&self.clients, name))
+                .is_some()
         };
-        let lower = ident.value.to_lowercase();
-        let bare = lower
+        let lowercase = ident.value.to_lowercase();
+        let role_name = lowercase
             .strip_prefix("the ")
-            .filter(|bare| !is_taken(&lower) && !is_taken(bare));
-        let holder = self.roles.iter().find(|(role, _)| Some(*role) == bare);
+            .filter(|role_name| !is_declared(&lowercase) && !is_declared(role_name));
+        let holder = self.roles.iter().find(|(role, _)| Some(*role) == role_name);
         Ident {
             value: holder.map_or(&ident.value, |(_, name)| name).clone(),
             span: ident.span,
@@ -122,17 +123,17 @@ impl SymbolTable {
         &self.replicas[usize::from(replica.0)]
     }
 
+    pub fn client_name(&self, client: ClientId) -> &str {
+        &self.clients[usize::from(client.0)]
+    }
+
     /// Prints a list of replicas as source text.
     pub fn print_replicas(&self, replicas: &[NodeId]) -> String {
         if replicas.is_empty() {
-            return keywords::NOBODY[0].to_owned();
+            return canonical(keywords::NOBODY).to_owned();
         }
-        Vec::from_iter(
-            replicas
-                .iter()
-                .map(|replica| print_name(self.replica_name(*replica))),
-        )
-        .join(", ")
+        let names = replicas.iter().map(|id| print_name(self.replica_name(*id)));
+        Vec::from_iter(names).join(", ")
     }
 
     pub(super) fn resolve_client(&self, ident: &Ident) -> Result<ClientId, Diagnostic> {
@@ -140,15 +141,15 @@ impl SymbolTable {
     }
 
     pub(super) fn resolve_replica(&self, ident: &Ident) -> Result<NodeId, Diagnostic> {
-        Ok(NodeId(
-            lookup(&self.replicas, &self.resolve_role(ident), "a replica")? as u8,
-        ))
+        let index = lookup(&self.replicas, &self.resolve_role(ident), "a replica")?;
+        Ok(NodeId(index as u8))
     }
 
+    /// Resolves a list of replicas, or a phrase such as "all replicas".
     pub(super) fn resolve_replicas(&self, idents: &IdentList) -> Result<ReplicaList, Diagnostic> {
         if let [Spanned { value: name, span }] = &idents.value[..]
             && keywords::ALL_REPLICAS.contains(&&*name.to_lowercase())
-            && position(&self.replicas, name).is_none()
+            && find_name(&self.replicas, name).is_none()
         {
             let all = (0..self.replicas.len() as u8).map(|replica| Spanned {
                 value: NodeId(replica),
@@ -203,20 +204,13 @@ impl SymbolTable {
         idents: &IdentList,
         first: &[String],
     ) -> Result<Vec<String>, Diagnostic> {
-        let is_rest = matches!(&idents.value[..], [ident] if keywords::THE_OTHERS.contains(&&*ident.value.to_lowercase()));
-        let rest = self
-            .replicas
-            .iter()
-            .chain(&self.managers)
-            .filter(|node| !first.contains(node));
-        let rest: Vec<String> = rest.cloned().collect();
-        self.resolve_endpoints(idents).or_else(|error| {
-            if is_rest && !rest.is_empty() {
-                Ok(rest)
-            } else {
-                Err(error)
-            }
-        })
+        let means_others = matches!(&idents.value[..], [ident] if keywords::THE_OTHERS.contains(&&*ident.value.to_lowercase()));
+        let mut others = [&self.replicas[..], &self.managers].concat();
+        others.retain(|node| !first.contains(node));
+        match self.resolve_endpoints(idents) {
+            Err(_) if means_others && !others.is_empty() => Ok(others),
+            resolved => resolved,
+        }
     }
 
     /// Resolves one end of a link, which may also name regions.
@@ -231,8 +225,9 @@ impl SymbolTable {
         let mut endpoints = Vec::new();
         for ident in &idents.value {
             // In a cut, "manager" means all of them, and "manager 1" the first.
-            let bare = ident.value.to_lowercase();
-            let is_all_managers = bare.trim_start_matches("the ").trim_end_matches('s') == MANAGER;
+            let lowercase = ident.value.to_lowercase();
+            let is_all_managers =
+                lowercase.trim_start_matches("the ").trim_end_matches('s') == MANAGER;
             if is_all_managers && !self.managers.is_empty() {
                 endpoints.extend_from_slice(&self.managers)
             } else {
@@ -252,7 +247,7 @@ pub(super) fn declare(
     limit: usize,
     noun: &str,
 ) -> Result<(), Diagnostic> {
-    if position(names, &ident.value).is_none() {
+    if find_name(names, &ident.value).is_none() {
         if names.len() == limit {
             return Err(ident
                 .span

@@ -10,44 +10,99 @@ use super::settings::Settings;
 use super::symbols::MANAGER;
 use super::{Program, SymbolTable, preset, regions, symbols};
 use crate::diagnostic::{Diagnostic, Span, quoted};
-use crate::parse::{ClientAction, Fault, Ident, IdentList, Spanned, Statement, System};
+use crate::parse::{self, ClientAction, Fault, Ident, IdentList, Spanned, Statement, System};
 
 /// How long each message takes, in ms.
 const HOP_MS: u64 = 20;
-/// No more are declared. The scenario's reader rejects a larger number with its own message.
+/// The most failover managers that are declared. The scenario's reader rejects a larger number with its own message.
 const MANAGERS_MAX: u64 = 3;
 
 /// Returns a program with a complete symbol table and no events, and the settings to apply after lowering.
 pub(super) fn declare(
     statements: &[Spanned<Statement>],
 ) -> Result<(Program, Settings<'_>), Diagnostic> {
-    let mut systems = statements
-        .iter()
-        .filter_map(|statement| match &statement.value {
-            Statement::System {
-                system, replicas, ..
-            } => Some(Spanned {
-                value: (*system, replicas),
-                span: statement.span,
-            }),
-            _ => None,
-        });
-    let Some(Spanned {
-        value: (system, replicas),
-        span,
-    }) = systems.next()
-    else {
+    let mut system_lines = parse::system_lines(statements);
+    let Some((line, span)) = system_lines.next() else {
         return Err(statements.first().map_or_else(Span::default, |first| first.span).error(
             "no line names the replicas. Begin with one like “leaderless Oslo, Lima, Pune”, “leader Oslo followers \
              Lima, Pune”, “leaders Oslo, Lima” or “chain Oslo, Lima, Pune”",
         ));
     };
-    if let Some(duplicate) = systems.next() {
-        return Err(duplicate.span.error(format!(
+    if let Some((_, duplicate)) = system_lines.next() {
+        return Err(duplicate.error(format!(
             "line {} names the replicas already. A figure has one system",
             span.line
         )));
     }
+    let (system, replicas) = (line.system, &line.replicas);
+    let mut symbols = declare_names(system, replicas, statements)?;
+    let may_fail_over = |statement: &Spanned<Statement>| {
+        matches!(
+            statement.value,
+            Statement::Wait(_) | Statement::Fault(_, Fault::TakeOver)
+        )
+    };
+    preset::check_system(statements, system, &symbols, span.to(replicas.span))?;
+    let settings = Settings::new(statements)?;
+    // A failover needs a manager, unless a preset decides or the replicas elect their leader.
+    let needs_manager = system == System::OneLeader
+        && statements.iter().any(may_fail_over)
+        && !settings.has_preset()
+        && !settings.has_switch("majority")
+        && !settings.has_switch("raft");
+    let promotion = settings.field("/protocol/promotion");
+    let is_promoted_by_manager = promotion.map_or(needs_manager, |rule| rule == "reachable");
+    if is_promoted_by_manager || system == System::Chain {
+        let count = settings.field("/protocol/managers").and_then(Json::as_u64);
+        let others =
+            (2..=count.unwrap_or(1).min(MANAGERS_MAX)).map(|number| format!("{MANAGER} {number}"));
+        symbols.managers = [MANAGER.to_owned()].into_iter().chain(others).collect();
+    }
+    let region_fields = regions::resolve_regions(system, &mut symbols, statements)?;
+    let first = symbols.replicas[0].clone();
+    let last = symbols.replicas[symbols.replicas.len() - 1].clone();
+    symbols.roles = match system {
+        System::OneLeader => vec![("leader", first)],
+        System::Chain => vec![("head", first), ("tail", last)],
+        _ => Vec::new(),
+    };
+    let mut program = Program {
+        document: skeleton(system, &symbols, needs_manager, settings.has_preset()),
+        wait_ms: settings.wait_ms(),
+        has_default_timeouts: system == System::OneLeader
+            && !settings.has_preset()
+            && settings.field("/protocol/failure_timeout_ms").is_none(),
+        cuts: Vec::new(),
+        refuses_conflicts: settings
+            .field("/protocol/conflicts")
+            .is_some_and(|rule| rule == "refuse"),
+        crosses_a_cut: false,
+        source_map: vec![(String::new(), span)],
+        events: Vec::new(),
+        expect_lines: Vec::new(),
+        system,
+        symbols,
+    };
+    let names_pointer = if system == System::ManyLeaders {
+        "/regions"
+    } else {
+        "/protocol/names"
+    };
+    program
+        .source_map
+        .push((names_pointer.to_owned(), replicas.span));
+    for field in region_fields {
+        program.put(&field.pointer, field.value, field.span)?;
+    }
+    Ok((program, settings))
+}
+
+/// Declares the replicas of the system line, and the clients and keys that the statements use.
+fn declare_names(
+    system: System,
+    replicas: &IdentList,
+    statements: &[Spanned<Statement>],
+) -> Result<SymbolTable, Diagnostic> {
     let mut symbols = SymbolTable {
         replicas: replica_names(system, replicas)?,
         ..SymbolTable::default()
@@ -63,9 +118,9 @@ pub(super) fn declare(
     }
     for statement in statements {
         if let Statement::Start(values) = &statement.value {
-            values
-                .iter()
-                .try_for_each(|(key, _)| symbols.add_key(key))?;
+            for (key, _) in values {
+                symbols.add_key(key)?;
+            }
         }
     }
     let (count, leaders_max) = (symbols.replicas.len(), *limits::REGIONS.end());
@@ -79,82 +134,18 @@ pub(super) fn declare(
             .span
             .error("0 replicas are not allowed: at least 1"));
     }
-    let fails_over = |statement: &Spanned<Statement>| {
-        matches!(
-            statement.value,
-            Statement::Wait(_) | Statement::Fault(_, Fault::TakeOver)
-        )
-    };
-    preset::check_system(statements, system, &symbols, span.to(replicas.span))?;
-    let settings = Settings::of(statements)?;
-    let gets_manager = system == System::OneLeader
-        && statements.iter().any(fails_over)
-        && !settings.has_preset()
-        && !settings.has_switch("majority")
-        && !settings.has_switch("raft");
-    let promotion = settings.field("/protocol/promotion");
-    if promotion.map_or(gets_manager, |statement| statement == "reachable")
-        || system == System::Chain
-    {
-        let count = settings.field("/protocol/managers").and_then(Json::as_u64);
-        let others =
-            (2..=count.unwrap_or(1).min(MANAGERS_MAX)).map(|number| format!("{MANAGER} {number}"));
-        symbols.managers = [MANAGER.to_owned()].into_iter().chain(others).collect();
-    }
-    let regions = regions::resolve_regions(system, &mut symbols, statements)?;
-    let (first, last) = (
-        symbols.replicas[0].clone(),
-        symbols.replicas[count - 1].clone(),
-    );
-    symbols.roles = match system {
-        System::OneLeader => vec![("leader", first)],
-        System::Chain => vec![("head", first), ("tail", last)],
-        _ => Vec::new(),
-    };
-    let mut program = Program {
-        document: skeleton(system, &symbols, gets_manager, settings.has_preset()),
-        wait_ms: settings.wait_ms(),
-        has_default_timeouts: system == System::OneLeader
-            && !settings.has_preset()
-            && settings.field("/protocol/failure_timeout_ms").is_none(),
-        cuts: Vec::new(),
-        refuses_conflicts: settings
-            .field("/protocol/conflicts")
-            .is_some_and(|rule| rule == "refuse"),
-        crosses_a_cut: false,
-        source_map: vec![(String::new(), span)],
-        events: Vec::new(),
-        expected: Vec::new(),
-        system,
-        symbols,
-    };
-    let list = if system == System::ManyLeaders {
-        "/regions"
-    } else {
-        "/protocol/names"
-    };
-    program.source_map.push((list.to_owned(), replicas.span));
-    for regions::Field {
-        pointer,
-        value,
-        span,
-    } in regions
-    {
-        program.put(&pointer, value, span)?;
-    }
-    Ok((program, settings))
+    Ok(symbols)
 }
 
 /// The names that the system line declares. A number stands for that many replicas with default names.
 fn replica_names(system: System, replicas: &IdentList) -> Result<Vec<String>, Diagnostic> {
     let replicas_max = *limits::NODES.end() as usize;
+    let allows_counts = replicas.value.len() == 1 || system == System::OneLeader;
     let mut names = Vec::new();
     for ident in &replicas.value {
-        let count = ident
-            .value
-            .parse::<usize>()
-            .ok()
-            .filter(|_| replicas.value.len() == 1 || system == System::OneLeader);
+        let count = allows_counts
+            .then(|| ident.value.parse::<usize>().ok())
+            .flatten();
         for _ in 0..count.unwrap_or(1).min(replicas_max + 1) {
             let name = match (count, system, names.len()) {
                 (None, ..) => ident.value.clone(),
@@ -168,26 +159,23 @@ fn replica_names(system: System, replicas: &IdentList) -> Result<Vec<String>, Di
                     quoted(&name)
                 )));
             }
-            if symbols::position(&names, &name).is_some() {
+            if symbols::find_name(&names, &name).is_some() {
                 return Err(ident.span.error(format!(
                     "{} is there twice. Each replica needs a name of its own",
                     quoted(&name)
                 )));
             }
-            symbols::declare(
-                &mut names,
-                &Ident {
-                    value: name,
-                    span: ident.span,
-                },
-                replicas_max,
-                "replica",
-            )?;
+            let replica = Ident {
+                value: name,
+                span: ident.span,
+            };
+            symbols::declare(&mut names, &replica, replicas_max, "replica")?;
         }
     }
     Ok(names)
 }
 
+/// The JSON document of a scenario without any events.
 fn skeleton(system: System, symbols: &SymbolTable, has_manager: bool, has_preset: bool) -> Json {
     let clients: Vec<Json> = symbols
         .clients
@@ -210,9 +198,9 @@ fn skeleton(system: System, symbols: &SymbolTable, has_manager: bool, has_preset
             } else {
                 &["announce_commits", "refuses_waiting_reads"]
             };
-            switches
-                .iter()
-                .for_each(|name| protocol[name] = true.into());
+            for name in switches {
+                protocol[name] = true.into();
+            }
             if has_manager {
                 protocol["promotion"] = "reachable".into();
             }

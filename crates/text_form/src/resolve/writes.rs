@@ -1,24 +1,27 @@
-//! Resolves references to earlier writes, such as "x = 1" or "the delete", and lowers the lines about their
-//! delivery.
+//! Resolves references to earlier writes, such as "x = 1" or "the delete", and lowers the lines about their delivery.
+//!
+//! A write is identified by the index of its event.
 
 use replication::primitives::ids::NodeId;
 use serde_json::Value as Json;
 
-use super::{Event, Operation, Program, ReplicaList};
+use super::{Event, Operation, Program};
 use crate::diagnostic::{Diagnostic, Span};
-use crate::parse::{Fate, IdentList, Spanned, WriteKind, WriteReference, print_key, print_value};
+use crate::parse::{
+    DeliveryOutcome, IdentList, Spanned, WriteKind, WriteReference, print_key, print_value,
+};
 
 impl Program {
     /// Lowers a line that says where a write arrives or is lost. Directly after its write, "x reaches Oslo" means
     /// the same as "reaching Oslo", so it is merged into that operation and gives no event.
     pub(super) fn lower_delivery(
         &mut self,
-        which: &WriteReference,
-        fate: Fate,
+        reference: &WriteReference,
+        outcome: DeliveryOutcome,
         named: Option<&IdentList>,
         span: Span,
     ) -> Result<Option<Event>, Diagnostic> {
-        let write = self.resolve_write(which, span)?;
+        let write = self.resolve_write(reference, span)?;
         let replicas = match named {
             Some(named) => self.symbols.resolve_replicas(named)?,
             None => {
@@ -29,23 +32,19 @@ impl Program {
                 }
             }
         };
-        let is_next = write + 1 == self.events.len();
+        let directly_follows_write = write + 1 == self.events.len();
         if let Event::Operation(Operation {
             reaching: reaching @ None,
             ..
         }) = &mut self.events[write].value
-            && is_next
-            && fate == Fate::Arrives
+            && directly_follows_write
+            && outcome == DeliveryOutcome::Arrives
         {
             *reaching = Some(replicas);
             return Ok(None);
         }
         for replica in &replicas.value {
-            if let Some(earlier) = self
-                .recipient_lists(write)
-                .flat_map(|list| &list.value)
-                .find(|other| other.value == replica.value)
-            {
+            if let Some(earlier) = self.mention_of(write, replica.value) {
                 let (line, name) = (earlier.span.line, self.symbols.replica_name(replica.value));
                 return Err(replica.span.error(format!(
                     "line {line} says already whether this write reaches {name}"
@@ -54,38 +53,36 @@ impl Program {
         }
         Ok(Some(Event::Delivery {
             write,
-            fate,
+            outcome,
             replicas,
             applies_to_all: named.is_none(),
         }))
     }
 
-    fn resolve_write(&self, which: &WriteReference, span: Span) -> Result<usize, Diagnostic> {
-        let key = which
-            .key
+    /// Returns the last write so far that matches a reference.
+    fn resolve_write(&self, reference: &WriteReference, span: Span) -> Result<usize, Diagnostic> {
+        let WriteReference {
+            client,
+            kind,
+            key,
+            value,
+        } = reference;
+        let key = key.as_ref().map(|key| self.symbols.resolve_key(key));
+        let client = client
             .as_ref()
-            .map(|key| self.symbols.resolve_key(key))
-            .transpose()?;
-        let client = which
-            .client
-            .as_ref()
-            .map(|ident| self.symbols.resolve_client(ident))
-            .transpose()?;
-        let value = which
-            .value
-            .as_ref()
-            .map(|value| self.resolve_expression(value));
+            .map(|name| self.symbols.resolve_client(name));
+        let (key, client) = (key.transpose()?, client.transpose()?);
+        let value = value.as_ref().map(|value| self.resolve_expression(value));
         let matches_reference = |operation: &Operation| {
-            let is_kind = operation.change.as_ref().is_some_and(|(field, value)| {
-                match (which.kind, *field) {
-                    (WriteKind::Any, _)
-                    | (WriteKind::Add, "insert")
-                    | (WriteKind::Remove, "remove") => true,
-                    (WriteKind::Delete, "write") => value.is_null(),
-                    (WriteKind::Add, "add") => value.as_i64() >= Some(0),
-                    (WriteKind::Remove, "add") => value.as_i64() < Some(0),
-                    _ => false,
-                }
+            let change = operation.change.as_ref();
+            let is_kind = change.is_some_and(|(field, value)| match (kind, *field) {
+                (WriteKind::Any, _)
+                | (WriteKind::Add, "insert")
+                | (WriteKind::Remove, "remove") => true,
+                (WriteKind::Delete, "write") => value.is_null(),
+                (WriteKind::Add, "add") => value.as_i64() >= Some(0),
+                (WriteKind::Remove, "add") => value.as_i64() < Some(0),
+                _ => false,
             });
             is_kind && client.is_none_or(|client| operation.op.client == client)
         };
@@ -116,37 +113,38 @@ impl Program {
         value: Option<&Json>,
         matches_reference: &dyn Fn(&Operation) -> bool,
     ) -> Option<usize> {
-        let last = |matches_change: &dyn Fn(&str, &Json) -> bool| {
+        let last_where = |matches_change: &dyn Fn(&str, &Json) -> bool| {
             (0..event).rfind(|event| {
                 self.operation(*event).is_some_and(|operation| {
-                    operation
-                        .change
-                        .as_ref()
-                        .is_some_and(|(field, value)| matches_change(field, value))
+                    let change = operation.change.as_ref();
+                    change.is_some_and(|(field, value)| matches_change(field, value))
                         && key.is_none_or(|key| operation.keys[0] == key)
                         && matches_reference(operation)
                 })
             })
         };
-        let lower = |value: &Json| value.to_string().to_lowercase();
-        last(&|field, written| value.is_none_or(|value| field == "write" && value == written))
-            .or_else(|| {
-                last(&|_, written| value.is_some_and(|value| lower(value) == lower(written)))
-            })
+        let Some(value) = value else {
+            return last_where(&|_, _| true);
+        };
+        // A plain write of exactly this value wins over any other change with it, where letter case is ignored.
+        let lowercase = |value: &Json| value.to_string().to_lowercase();
+        last_where(&|field, written| field == "write" && value == written)
+            .or_else(|| last_where(&|_, written| lowercase(value) == lowercase(written)))
     }
 
     /// Decides an ambiguous value: "x-1" is a formula if the key x holds numbers, and otherwise a string.
+    /// The parser gives both readings: the string in `text`, and the formula with its key in `saw`.
     pub(super) fn resolve_expression(&self, value: &Json) -> Json {
         let Some(text) = value.get("text") else {
             return value.clone();
         };
         let operand_key = value["saw"]
             .as_str()
-            .and_then(|key| super::symbols::position(&self.symbols.keys, key));
+            .and_then(|key| super::symbols::find_name(&self.symbols.keys, key));
         let is_numeric = operand_key.is_some_and(|key| {
             let key = &self.symbols.keys[key];
-            let changes = (0..self.events.len()).filter_map(|event| self.operation(event));
-            let mut changes = changes
+            let mut changes = self
+                .operations()
                 .filter(|operation| operation.keys[0] == *key)
                 .filter_map(|operation| operation.change.as_ref());
             self.document["start"][key].is_number()
@@ -177,30 +175,23 @@ impl Program {
 
     /// The replicas for which no line says whether a write reaches them.
     pub fn unnamed_replicas(&self, write: usize) -> Vec<NodeId> {
-        let is_unnamed = |replica: &NodeId| {
-            self.recipient_lists(write)
-                .flat_map(|list| &list.value)
-                .all(|named| named.value != *replica)
-        };
-        (0..self.symbols.replicas.len() as u8)
-            .map(NodeId)
-            .filter(is_unnamed)
-            .collect()
+        let all = (0..self.symbols.replicas.len() as u8).map(NodeId);
+        Vec::from_iter(all.filter(|replica| self.mention_of(write, *replica).is_none()))
     }
 
-    /// All lists of replicas that say where a write goes.
-    fn recipient_lists(&self, write: usize) -> impl Iterator<Item = &ReplicaList> {
-        self.events
-            .iter()
-            .enumerate()
-            .filter_map(move |(index, event)| match &event.value {
-                Event::Operation(operation) if index == write => operation.reaching.as_ref(),
-                Event::Delivery {
-                    write: of,
-                    replicas,
-                    ..
-                } if *of == write => Some(replicas),
-                _ => None,
-            })
+    /// The first place in the text that says whether a write reaches a replica.
+    fn mention_of(&self, write: usize, replica: NodeId) -> Option<&Spanned<NodeId>> {
+        let deliveries = self.events.iter().filter_map(|event| match &event.value {
+            Event::Delivery {
+                write: delivered,
+                replicas,
+                ..
+            } if *delivered == write => Some(replicas),
+            _ => None,
+        });
+        let lists = self.reaching(write).into_iter().chain(deliveries);
+        lists
+            .flat_map(|list| &list.value)
+            .find(|named| named.value == replica)
     }
 }

@@ -1,31 +1,28 @@
 //! Finds formulas and increments that overflow, or that compute with something other than a number.
 
-use replication::primitives::ids::{OpId, Value};
+use replication::primitives::ids::Value;
 use replication::trace::Kind;
 
 use super::verify::Verifier;
 use crate::diagnostic::Diagnostic;
 use crate::parse::print_value;
+use crate::resolve::client_step;
 
 impl Verifier<'_> {
     /// The first event whose result overflows. The simulator saturates, which is never what the author means.
     pub fn overflow(&self) -> Option<usize> {
-        let keys = &self.program.symbols.keys;
-        let mut totals = Vec::from_iter(
-            keys.iter()
-                .map(|key| self.program.document["start"][key].as_i64().unwrap_or(0)),
-        );
+        let (keys, document) = (&self.program.symbols.keys, &self.program.document);
+        let initial = |key: &String| document["start"][key].as_i64().unwrap_or(0);
+        let mut totals = Vec::from_iter(keys.iter().map(initial));
         for event in 0..self.program.events.len() {
-            let Some((key, (field, value))) = self
-                .program
-                .operation(event)
-                .and_then(|write| Some((&write.keys[0], write.change.as_ref()?)))
-            else {
+            let Some((field, value)) = self.program.change(event) else {
                 continue;
             };
+            let key = &self.program.operation(event)?.keys[0];
             let total = &mut totals[keys.iter().position(|known| known == key)?];
             let number = value.as_i64().unwrap_or(0);
             let result = match self.operand(event) {
+                // A formula: operand * times + plus.
                 Some(Value::Number(seen)) => {
                     let product = seen.checked_mul(value["times"].as_i64().unwrap_or(1));
                     product.and_then(|product| {
@@ -56,21 +53,19 @@ impl Verifier<'_> {
 
     /// What the client has last read of the key in its formula, if this event has one.
     fn operand(&self, event: usize) -> Option<Value> {
-        let OpId { client, number } = self.program.operation(event)?.op;
-        let step =
-            &self.program.document["clients"][usize::from(client.0)]["does"][number as usize];
-        let source = self.key_id(step["write"].as_object()?.values().next()?["saw"].as_str()?);
-        self.trace
-            .records
-            .iter()
-            .rev()
-            .find_map(|record| match record.kind {
-                Kind::Saw { op, key, held, .. }
-                    if op.client == client && op.number < number && key == source =>
-                {
-                    Some(held.value)
-                }
-                _ => None,
-            })
+        let write = self.program.operation(event)?.op;
+        let step = client_step(&self.program.document, write);
+        // The step is like `{ "write": { "y": { "saw": "x", "plus": 1 } } }`.
+        let formula = step["write"].as_object()?.values().next()?;
+        let operand_key = self.key_id(formula["saw"].as_str()?);
+        let mut records = self.trace.records.iter().rev();
+        records.find_map(|record| match record.kind {
+            Kind::Saw { op, key, held, .. }
+                if op.client == write.client && op.number < write.number && key == operand_key =>
+            {
+                Some(held.value)
+            }
+            _ => None,
+        })
     }
 }

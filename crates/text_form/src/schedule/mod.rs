@@ -37,10 +37,9 @@ use replication::trace::{Kind, MessageKind};
 use serde_json::Value as Json;
 
 use crate::diagnostic::Diagnostic;
-use crate::parse::{Fate, Reply, System};
-use crate::resolve::{Event, MessageId, Operation, Program, UNSCHEDULED_MS};
+use crate::parse::{DeliveryOutcome, Reply, System};
+use crate::resolve::{Event, MessageId, Program, UNSCHEDULED_MS, client_step_mut};
 use apply_lag::Stall;
-pub use explain::{Cause, Obstacle, ObstacleKind, Quorum, WriteFate};
 use pins::Pin;
 use quiescence::{last_change_ms, last_end_ms, quiet_ms};
 pub(crate) use timeout::{longer_timeouts, with_timeout_as_cause};
@@ -56,13 +55,21 @@ const LINE_MS: u64 = 2_000;
 /// The time limit of a trial run. It ends before the events that are not scheduled yet.
 const TRIAL_END_MS: u64 = UNSCHEDULED_MS - 1;
 /// How long the run goes on after its last event.
-const AFTER_MS: u64 = 40;
+const TAIL_MS: u64 = 40;
 /// The most trace records that all trial runs of a text may produce together.
 const WORK_MAX: usize = 2_000_000;
 /// The most trace records that one trial run may produce.
 const RECORDS_MAX: u64 = 50_000;
-/// Ends a list of [`false_lines`].
-const END: (bool, usize) = (true, usize::MAX);
+
+/// A line that the run contradicts, by its number. Greater means that more of the text is true: a false `expect` beats a
+/// false event, and a later line an earlier one.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum FalseLine {
+    Event(usize),
+    Expect(usize),
+    /// There is no further false line.
+    End,
+}
 
 /// The times of a program's events, and the run that they lead to.
 pub(crate) struct Schedule {
@@ -81,14 +88,14 @@ struct Scheduler<'a> {
     starts: Vec<u64>,
     /// The messages whose delivery the text fixes. They become the scenario's `deliveries`.
     pins: Vec<(MessageId, Pin)>,
-    /// The records that all trial runs have made.
+    /// The number of trace records that all trial runs have made.
     work: &'a mut usize,
     /// Whether replicas vote as in Raft.
     is_raft: bool,
     pass: &'a Pass,
 }
 
-/// How one attempt at a schedule differs from the plainest one.
+/// The options for one attempt at a schedule. The default is tried first.
 #[derive(Default)]
 struct Pass {
     /// Whether a line lasts until it has taken effect, even if nothing happens for a while.
@@ -100,7 +107,7 @@ struct Pass {
 }
 
 impl Pass {
-    const TIMED: Pass = Pass {
+    const AWAIT_TIMERS: Pass = Pass {
         awaits_timers: true,
         apply_ms: None,
         stalls: Vec::new(),
@@ -127,37 +134,37 @@ pub(crate) fn schedule_counting_work(
     // In Galera, a write begins with a timer. If its line does not wait for that, the next read is old only because it overtakes
     // the write, and breaks no promise. The next fault overtakes it too, and leaves it without an answer.
     let may_overtake = scenario.settings.options.no_head_start;
-    if plain_lines == [END] && !may_overtake {
+    if plain_lines == [FalseLine::End] && !may_overtake {
         return Ok(plain);
     }
-    let Ok(timed) = schedule_pass(program, work, &Pass::TIMED) else {
+    let Ok(timed) = schedule_pass(program, work, &Pass::AWAIT_TIMERS) else {
         return Ok(plain);
     };
     let timed_lines = false_lines(program, &timed);
     let unanswered = |schedule| unanswered_lines(program, schedule).len();
+    let answers_more = || unanswered(&timed) < unanswered(&plain);
     Ok(match apply_lag::schedule_with_lag(program, &timed, work) {
         Some(lagging) if false_lines(program, &lagging) >= plain_lines => lagging,
         _ if timed_lines > plain_lines => timed,
-        _ if timed_lines == plain_lines
-            && may_overtake
-            && unanswered(&timed) < unanswered(&plain) =>
-        {
-            timed
-        }
+        _ if timed_lines == plain_lines && may_overtake && answers_more() => timed,
         _ => plain,
     })
 }
 
-/// The false lines, each with whether it is an `expect`, and then [`END`]. A greater list means that more of the text is true: a
-/// false `expect` beats a false event, a later line an earlier one, and the end of the list every line.
-fn false_lines(program: &Program, schedule: &Schedule) -> Vec<(bool, usize)> {
-    let verifier = Verifier::of(program, schedule);
-    let lines = verifier
-        .failures()
-        .map(|failure| (failure.event == program.events.len(), failure.error.line));
-    Vec::from_iter(lines.chain([END]))
+/// The false lines in order, and then [`FalseLine::End`]. A greater list means that more of the text is true.
+fn false_lines(program: &Program, schedule: &Schedule) -> Vec<FalseLine> {
+    let verifier = Verifier::new(program, schedule);
+    let lines = verifier.failures().map(|failure| {
+        if failure.event == program.events.len() {
+            FalseLine::Expect(failure.error.line)
+        } else {
+            FalseLine::Event(failure.error.line)
+        }
+    });
+    Vec::from_iter(lines.chain([FalseLine::End]))
 }
 
+/// Schedules all events with the options of one pass.
 fn schedule_pass(program: &Program, work: &mut usize, pass: &Pass) -> Result<Schedule, Diagnostic> {
     let mut scheduler = Scheduler {
         program,
@@ -172,58 +179,27 @@ fn schedule_pass(program: &Program, work: &mut usize, pass: &Pass) -> Result<Sch
         scheduler.document["protocol"]["apply_ms"] = ms.into();
     }
     for (index, event) in program.events.iter().enumerate() {
-        if let Event::Message { which, fate, .. } = &event.value {
-            scheduler.pins.push((which.clone(), Pin::of(*fate, index)));
+        if let Event::Message { id, outcome, .. } = &event.value {
+            scheduler.pins.push((id.clone(), Pin::new(*outcome, index)));
         }
     }
     let mut run = scheduler.open_run(TRIAL_END_MS)?;
     scheduler.is_raft = run.scenario().settings.options.raft_election;
     let (mut now_ms, mut ends) = (0, Vec::new());
     for (index, event) in program.events.iter().enumerate() {
-        now_ms = match &event.value {
-            // These take no time. A loss is pinned when its message is sent.
-            Event::Has { .. }
-            | Event::Delivery {
-                fate: Fate::Lost | Fate::NeverReaches,
-                ..
-            }
-            | Event::Message {
-                fate: Fate::Lost, ..
-            } => {
-                scheduler.starts.push(now_ms);
-                now_ms
-            }
-            _ => {
-                let start_ms = scheduler.start_event(&event.value, now_ms, run.as_mut());
-                let mut event_end_ms;
-                (run, event_end_ms) = match event.value {
-                    Event::Wait(ms) => {
-                        scheduler.simulate(start_ms + ms.unwrap_or(0), ms.is_none())?
-                    }
-                    _ => scheduler.simulate(start_ms, false)?,
-                };
-                if let Some(retry_ms) = scheduler.retry_election(index, event_end_ms, run.as_ref())
-                {
-                    (run, event_end_ms) = scheduler.simulate(retry_ms, false)?;
-                }
-                if scheduler.redirect_to_new_leader(index, run.as_ref()) {
-                    (run, event_end_ms) = scheduler.simulate(start_ms, false)?;
-                }
-                if let Some(hint_ms) = scheduler
-                    .awaited_hint_ms(index, run.as_ref())
-                    .filter(|ms| *ms > event_end_ms)
-                {
-                    (run, event_end_ms) = scheduler.simulate(hint_ms, false)?;
-                }
-                if let Some(effect_ms) = scheduler
-                    .awaited_effect_ms(index)?
-                    .filter(|ms| *ms > event_end_ms)
-                {
-                    (run, event_end_ms) = scheduler.simulate(effect_ms, false)?;
-                }
-                event_end_ms
-            }
+        // `has` and a loss take no time. A loss is pinned when its message is sent.
+        let takes_time = match event.value {
+            Event::Has { .. } => false,
+            Event::Delivery { outcome, .. } => outcome == DeliveryOutcome::Arrives,
+            Event::Message { outcome, .. } => outcome != DeliveryOutcome::Lost,
+            _ => true,
         };
+        if takes_time {
+            let start_ms = scheduler.start_event(&event.value, now_ms, run.as_mut());
+            (run, now_ms) = scheduler.run_event(index, start_ms)?;
+        } else {
+            scheduler.starts.push(now_ms);
+        }
         ends.push(at_ms(now_ms));
     }
     let end_ms = scheduler.finish(now_ms + PAUSE_MS)?;
@@ -248,19 +224,13 @@ impl Scheduler<'_> {
             Event::Operation(operation) => {
                 let op = operation.op;
                 // A client does one thing at a time, so its last operation may have to time out first.
-                let timeout_us = run.settings().client_timeout_us;
-                let free_ms = last_end_ms(run, at_ms(start_ms).after_us(timeout_us), |client| {
-                    client == op.client
-                });
+                let latest = at_ms(start_ms).after_us(run.settings().client_timeout_us);
+                let mut idle_since_ms = |client| last_end_ms(run, latest, |other| other == client);
+                let free_ms = idle_since_ms(op.client);
                 // With "after hearing from", the step's wait counts from the end of the other client's operation.
-                let from_ms = operation.predecessor.map_or(free_ms, |predecessor| {
-                    last_end_ms(run, at_ms(start_ms).after_us(timeout_us), |client| {
-                        client == predecessor
-                    })
-                });
+                let from_ms = operation.predecessor.map_or(free_ms, idle_since_ms);
                 start_ms = start_ms.max(free_ms.max(from_ms) + PAUSE_MS);
-                self.document["clients"][usize::from(op.client.0)]["does"][op.number as usize]["wait_ms"] =
-                    (start_ms - from_ms).into();
+                client_step_mut(&mut self.document, op)["wait_ms"] = (start_ms - from_ms).into();
             }
             Event::Scripted(entry) => {
                 let script = &mut self.document["script"];
@@ -278,6 +248,35 @@ impl Scheduler<'_> {
         start_ms
     }
 
+    /// Simulates the event that has just started until it has taken effect. Returns the run and the end time of the event.
+    fn run_event(
+        &mut self,
+        event: usize,
+        start_ms: u64,
+    ) -> Result<(Box<dyn Run>, u64), Diagnostic> {
+        let (mut run, mut end_ms) = match self.program.events[event].value {
+            Event::Wait(ms) => self.simulate(start_ms + ms.unwrap_or(0), ms.is_none())?,
+            _ => self.simulate(start_ms, false)?,
+        };
+        if let Some(retry_ms) = self.retry_election(event, end_ms, run.as_ref()) {
+            (run, end_ms) = self.simulate(retry_ms, false)?;
+        }
+        if self.redirect_to_new_leader(event, run.as_ref()) {
+            (run, end_ms) = self.simulate(start_ms, false)?;
+        }
+        if let Some(hint_ms) = self.awaited_hint_ms(event, run.as_ref())
+            && hint_ms > end_ms
+        {
+            (run, end_ms) = self.simulate(hint_ms, false)?;
+        }
+        if let Some(effect_ms) = self.awaited_effect_ms(event)?
+            && effect_ms > end_ms
+        {
+            (run, end_ms) = self.simulate(effect_ms, false)?;
+        }
+        Ok((run, end_ms))
+    }
+
     /// In Raft, a replica that was away first campaigns for a stale epoch, and only learns the current one from the
     /// replies. If this event is such a failed election, schedules a second one and returns its time.
     fn retry_election(&mut self, event: usize, event_end_ms: u64, run: &dyn Run) -> Option<u64> {
@@ -288,13 +287,11 @@ impl Scheduler<'_> {
             at_ms(event_end_ms)
         };
         let during = at_ms(self.starts[event])..=until;
-        if TraceIndex::of(self.program, run).has_new_leader(during) {
+        if TraceIndex::new(self.program, run).has_new_leader(during) {
             return None;
         }
-        let (mut retry, retry_ms) = (
-            self.document["script"][entry].clone(),
-            event_end_ms + PAUSE_MS,
-        );
+        let mut retry = self.document["script"][entry].clone();
+        let retry_ms = event_end_ms + PAUSE_MS;
         retry["at_ms"] = retry_ms.into();
         self.document["script"].as_array_mut()?.push(retry);
         Some(retry_ms)
@@ -303,28 +300,18 @@ impl Scheduler<'_> {
     /// A client that has not heard of a failover sends its request to the old leader. If that does not take it, and the
     /// line says that there is an answer, the request goes to the new leader instead. Returns whether it does.
     fn redirect_to_new_leader(&mut self, event: usize, run: &dyn Run) -> bool {
-        let is_answered = |operation: &&Operation| {
-            operation
-                .gets
-                .as_ref()
-                .is_some_and(|expected| matches!(expected.value, Reply::Done | Reply::Values(_)))
-        };
-        let operation = self
-            .program
-            .operation(event)
-            .filter(|operation| is_answered(operation) && !operation.is_routed);
-        let missed = operation.and_then(|operation| {
-            Some((
-                operation.op,
-                TraceIndex::of(self.program, run).missed_leader(operation.op)?,
-            ))
-        });
-        let Some((op, leader)) = missed else {
-            return false;
-        };
-        self.document["clients"][usize::from(op.client.0)]["does"][op.number as usize]["via"] =
-            self.program.symbols.replica_name(leader).into();
-        true
+        let program = self.program;
+        if let Some(operation) = program.operation(event)
+            && let Some(expected) = &operation.expected_reply
+            && matches!(expected.value, Reply::Done | Reply::Values(_))
+            && !operation.is_routed
+            && let Some(leader) = TraceIndex::new(program, run).missed_leader(operation.op)
+        {
+            let step = client_step_mut(&mut self.document, operation.op);
+            step["via"] = program.symbols.replica_name(leader).into();
+            return true;
+        }
+        false
     }
 
     /// A coordinator sends a hint to a fallback replica only after a timeout. Returns the time of the last hint that
@@ -338,11 +325,10 @@ impl Scheduler<'_> {
             } => (*write, replicas),
             _ => return None,
         };
-        let trace = TraceIndex::of(self.program, run);
+        let trace = TraceIndex::new(self.program, run);
         let first_messages = replicas
-            .value
-            .iter()
-            .filter_map(|replica| trace.messages_carrying(write, replica.value).next());
+            .ids()
+            .filter_map(|replica| trace.first_carrier(write, replica));
         first_messages
             .filter(|message| message.id.kind == MessageKind::Hint)
             .map(|message| message.at.0 / 1000)
@@ -366,13 +352,9 @@ impl Scheduler<'_> {
         let answered_ms = last_end_ms(run.as_mut(), at_ms(now_ms).after_us(timeout_us), |_| true);
         let mut end_ms = event_end_ms.max(answered_ms);
         // Only replicas at rest show whether they converge.
-        if self
-            .program
-            .expected
-            .iter()
-            .flat_map(|line| &line.value)
-            .any(|verdict| verdict.value.promise == Promise::Convergence)
-        {
+        let expect_lines = self.program.expect_lines.iter();
+        let mut verdicts = expect_lines.flat_map(|line| &line.value);
+        if verdicts.any(|verdict| verdict.value.promise == Promise::Convergence) {
             run.seek(at_ms(end_ms + self.program.wait_ms));
             let rest_records = run
                 .records()
@@ -382,22 +364,23 @@ impl Scheduler<'_> {
                 .map(|record| record.at.0.div_ceil(1000))
                 .fold(end_ms, u64::max);
         }
-        Ok(end_ms + AFTER_MS)
+        Ok(end_ms + TAIL_MS)
     }
 
     /// Simulates the events so far, and returns the run and the end time of the last one. Holding a message back
     /// changes everything after it, so the simulation restarts whenever it finds another one to hold.
+    /// `is_wait` is for a `wait` without a duration, which lasts until the last change.
     fn simulate(
         &mut self,
         start_ms: u64,
         is_wait: bool,
     ) -> Result<(Box<dyn Run>, u64), Diagnostic> {
-        let until_ms = start_ms
-            + if is_wait {
-                self.program.wait_ms
-            } else {
-                LINE_MS
-            };
+        let duration_ms = if is_wait {
+            self.program.wait_ms
+        } else {
+            LINE_MS
+        };
+        let until_ms = start_ms + duration_ms;
         loop {
             let mut run = self.open_run(TRIAL_END_MS)?;
             run.seek(at_ms(until_ms));
@@ -412,22 +395,21 @@ impl Scheduler<'_> {
                     .span
                     .error("the run gets too long here. Use fewer events, or shorter waits"));
             }
-            let trace = TraceIndex::of(self.program, run.as_ref());
-            let changed_ms = if is_wait
-                && run
-                    .scenario()
-                    .settings_at(at_ms(start_ms))
-                    .options
-                    .not_applying
-                    != 0
-            {
-                // The lag of such a follower grows for as long as the wait lasts.
-                until_ms
-            } else if is_wait {
-                last_change_ms(run.records())
-                    .max(timers::silence_noticed_ms(run.as_ref()).min(until_ms))
-            } else {
+            let trace = TraceIndex::new(self.program, run.as_ref());
+            let changed_ms = if !is_wait {
                 0
+            } else if run
+                .scenario()
+                .settings_at(at_ms(start_ms))
+                .options
+                .not_applying
+                != 0
+            {
+                // The lag of a follower that does not apply grows for as long as the wait lasts.
+                until_ms
+            } else {
+                let noticed_ms = timers::silence_noticed_ms(run.as_ref()).min(until_ms);
+                last_change_ms(run.records()).max(noticed_ms)
             };
             let event_end_ms = quiet_ms(run.records(), changed_ms.max(start_ms));
             // Later messages are left to the next event, which can change or prevent them.
@@ -435,22 +417,17 @@ impl Scheduler<'_> {
                 message.at <= at_ms(event_end_ms)
                     && self.pins.iter().all(|(id, _)| *id != message.id)
             };
-            let mut new = trace
-                .messages
-                .iter()
-                .filter(is_new)
-                .filter_map(|message| Some((message, self.pin_for(message, &trace)?)));
-            let Some(first) = new.next() else {
+            let unpinned = trace.messages.iter().filter(is_new);
+            let mut new_pins =
+                unpinned.filter_map(|message| Some((message, self.pin_for(message, &trace)?)));
+            let Some((first, first_pin)) = new_pins.next() else {
                 return Ok((run, event_end_ms));
             };
             // Messages that leave at the same moment don't depend on one another.
-            let simultaneous = [first]
-                .into_iter()
-                .chain(new.take_while(|(message, _)| message.at == first.0.at));
-            let simultaneous: Vec<_> = simultaneous
-                .map(|(message, pin)| (message.id.clone(), pin))
-                .collect();
-            self.pins.extend(simultaneous);
+            let simultaneous = new_pins.take_while(|(message, _)| message.at == first.at);
+            let mut pins = vec![(first.id.clone(), first_pin)];
+            pins.extend(simultaneous.map(|(message, pin)| (message.id.clone(), pin)));
+            self.pins.extend(pins);
         }
     }
 

@@ -9,25 +9,25 @@ use replication::trace::{Kind, MessageKind};
 use serde_json::{Value as Json, json};
 
 use super::{Scheduler, SentMessage, TraceIndex, at_ms};
-use crate::parse::Fate;
+use crate::parse::DeliveryOutcome;
 use crate::resolve::{Event, MessageId, ReplicaList, UNSCHEDULED_MS};
 
 /// The delivery that the text prescribes for a message.
 #[derive(Clone, Copy, PartialEq)]
 pub(super) enum Pin {
-    /// It arrives when the event with this index starts.
+    /// The message arrives when the event with this index starts.
     AtEvent(usize),
-    /// No line delivers it, so it stays in flight until the last event is over.
+    /// No line delivers the message, so it stays in flight until the last event is over.
     AtEnd,
     Lost,
 }
 
 impl Pin {
-    /// The pin for a message to which `event` gives this fate.
-    pub fn of(fate: Fate, event: usize) -> Pin {
-        match fate {
-            Fate::Arrives => Pin::AtEvent(event),
-            Fate::Lost | Fate::NeverReaches => Pin::Lost,
+    /// The pin for a message that arrives or is lost in `event`.
+    pub fn new(outcome: DeliveryOutcome, event: usize) -> Pin {
+        match outcome {
+            DeliveryOutcome::Arrives => Pin::AtEvent(event),
+            DeliveryOutcome::Lost | DeliveryOutcome::NeverReaches => Pin::Lost,
         }
     }
 }
@@ -44,34 +44,32 @@ impl Scheduler<'_> {
         let explicit = events.find_map(|(index, event)| match &event.value {
             Event::Delivery {
                 write: other,
-                fate,
+                outcome,
                 replicas,
                 applies_to_all,
-            } if *other == write
-                && !(is_hint && *applies_to_all)
-                && replicas.value.iter().any(|named| named.value == replica) =>
-            {
-                Some(Pin::of(*fate, index))
+            } if *other == write && !(is_hint && *applies_to_all) && replicas.contains(replica) => {
+                Some(Pin::new(*outcome, index))
             }
             _ => None,
         });
         let pin = explicit.or_else(|| {
-            let reaching = self.program.operation(write)?.reaching.as_ref()?;
-            // A new leader brings all replicas up to date.
-            let waits = !is_hint
-                && reaching.value.iter().all(|named| named.value != replica)
+            let reaching = self.program.reaching(write)?;
+            // Without such a line, `reaching` holds the write back from all other replicas. But a new leader brings
+            // all replicas up to date.
+            let is_held_back = !is_hint
+                && !reaching.contains(replica)
                 && !trace.has_new_leader(at_ms(self.starts[write])..=message.at);
-            waits.then_some(Pin::AtEnd)
+            is_held_back.then_some(Pin::AtEnd)
         })?;
-        let applies = if pin == Pin::Lost {
+        let is_applicable = if pin == Pin::Lost {
             // Only the first attempt is lost. The protocol may send the write again.
-            let first = trace.messages_carrying(write, replica).next();
+            let first = trace.first_carrier(write, replica);
             first.is_some_and(|first| first.id == message.id)
         } else {
             // A message can't arrive before it is sent.
             self.arrival_ms(pin).is_none_or(|ms| message.at < at_ms(ms))
         };
-        applies.then_some(pin)
+        is_applicable.then_some(pin)
     }
 
     /// In Raft, the first entry of a new leader decides later elections. So if the line after `takes over` says which replicas
@@ -84,10 +82,10 @@ impl Scheduler<'_> {
         let Some((event, entry)) = takeover else {
             return false;
         };
-        let replicas = match self.program.events.get(event + 1).map(|next| &next.value) {
+        let replicas = match self.program.event(event + 1) {
             Some(Event::Operation(operation)) => operation.reaching.as_ref(),
             Some(Event::Delivery {
-                fate: Fate::Arrives,
+                outcome: DeliveryOutcome::Arrives,
                 replicas,
                 ..
             }) => Some(replicas),
@@ -95,12 +93,12 @@ impl Scheduler<'_> {
         };
         let MessageId { kind, from, to, .. } = &message.id;
         let is_named = |replicas: &ReplicaList| {
-            replicas
-                .value
-                .iter()
-                .any(|replica| self.program.symbols.replica_name(replica.value) == to)
+            let mut ids = replicas.ids();
+            ids.any(|replica| self.program.symbols.replica_name(replica) == to)
         };
-        started_count <= event + 2
+        // At most one event has started since the takeover.
+        let is_just_after_takeover = started_count <= event + 2;
+        is_just_after_takeover
             && *kind == MessageKind::Append
             && self.document["script"][entry]["promote"] == **from
             && replicas.is_some_and(|replicas| !is_named(replicas))
@@ -108,8 +106,8 @@ impl Scheduler<'_> {
 
     /// Drops the messages of a crashing node that are still held back, unless a later line delivers one on that
     /// link.
-    pub(super) fn drop_held_back(&mut self, node: &str, ms: u64, run: &dyn Run) {
-        let trace = TraceIndex::of(self.program, run);
+    pub(super) fn drop_held_back(&mut self, node: &str, crash_ms: u64, run: &dyn Run) {
+        let trace = TraceIndex::new(self.program, run);
         let is_awaited = |to: &str| {
             let is_later =
                 |pin: Pin| matches!(pin, Pin::AtEvent(event) if event >= self.starts.len());
@@ -123,12 +121,12 @@ impl Scheduler<'_> {
                 .is_some_and(|record| record.kind == Kind::Dropped)
         };
         let waiting = trace.messages.iter().filter(|message| {
-            message.is_held_back() && message.at < at_ms(ms) && !is_dropped(message)
+            message.is_held_back() && message.at < at_ms(crash_ms) && !is_dropped(message)
         });
         let abandoned = waiting
             .map(|message| &message.id)
             .filter(|id| id.from == node && !is_awaited(&id.to));
-        let drops = abandoned.map(|id| json!({ "at_ms": ms, "drop": { "from": id.from, "to": id.to, "message": id.kind.name() } }));
+        let drops = abandoned.map(|id| json!({ "at_ms": crash_ms, "drop": { "from": id.from, "to": id.to, "message": id.kind.name() } }));
         let drops: Vec<Json> = drops.collect();
         if let Some(script) = self.document["script"].as_array_mut() {
             script.extend(drops);

@@ -18,11 +18,11 @@ pub(super) fn last_end_ms(
     latest: SimTime,
     is_selected: impl Fn(ClientId) -> bool,
 ) -> u64 {
-    if run
+    let is_busy = run
         .clients()
         .iter()
-        .any(|client| is_selected(client.id) && client.busy.is_some())
-    {
+        .any(|client| is_selected(client.id) && client.busy.is_some());
+    if is_busy {
         run.seek(latest.max(run.now()));
     }
     let mut records = run.records().iter();
@@ -31,7 +31,7 @@ pub(super) fn last_end_ms(
     last.map_or(0, |record| record.at.0 / 1000)
 }
 
-/// The first moment from `from_ms` on after which nothing happens for a while.
+/// The first moment from `from_ms` on after which nothing happens for [`QUIET_MS`], but at most [`LINE_MS`] later.
 pub(super) fn quiet_ms(records: &[Record], from_ms: u64) -> u64 {
     let mut until = at_ms(from_ms);
     for record in records
@@ -45,6 +45,7 @@ pub(super) fn quiet_ms(records: &[Record], from_ms: u64) -> u64 {
             Kind::Sent {
                 arrives: Some(at), ..
             } if at < at_ms(UNSCHEDULED_MS) => at,
+            // A message that is lost counts for half of its flight.
             Kind::Sent {
                 arrives: None,
                 flight_us,

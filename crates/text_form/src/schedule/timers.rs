@@ -10,7 +10,7 @@ use replication::trace::{Kind, Outcome};
 
 use super::{LINE_MS, Scheduler, TRIAL_END_MS, TraceIndex, at_ms};
 use crate::diagnostic::Diagnostic;
-use crate::parse::{Fate, Reply};
+use crate::parse::{DeliveryOutcome, Reply};
 use crate::resolve::{Event, Program, ReplicaList};
 
 /// Whether the scenario can have such timers. The default settings of the text form have none.
@@ -39,11 +39,11 @@ pub(super) fn silence_noticed_ms(run: &dyn Run) -> u64 {
             Kind::Cut { .. } | Kind::Paused { .. } | Kind::Crashed { .. }
         )
     };
-    let last = run
+    let last_fault = run
         .records()
         .iter()
         .rfind(|record| timeout_us > 0 && is_fault(record.kind));
-    last.map_or(0, |record| record.at.after_us(timeout_us).0 / 1000)
+    last_fault.map_or(0, |record| record.at.after_us(timeout_us).0 / 1000)
 }
 
 impl Scheduler<'_> {
@@ -56,7 +56,7 @@ impl Scheduler<'_> {
         // Most effects come soon, and a long wait has many heartbeats.
         let effect = [LINE_MS, self.program.wait_ms].into_iter().find_map(|ms| {
             run.seek(at_ms(self.starts[event] + ms));
-            self.effect_time(event, &TraceIndex::of(self.program, run.as_ref()))
+            self.effect_time(event, &TraceIndex::new(self.program, run.as_ref()))
         });
         *self.work += run.records().len();
         Ok(effect.map(|at| at.0 / 1000))
@@ -65,10 +65,9 @@ impl Scheduler<'_> {
     /// When an event has done what its line says. `None` if it has not yet.
     fn effect_time(&self, event: usize, trace: &TraceIndex<'_>) -> Option<SimTime> {
         let start = at_ms(self.starts[event]);
-        let has_reached = |write: usize, replicas: &ReplicaList| {
-            let mut replicas = replicas.value.iter();
-            replicas.try_fold(start, |last, replica| {
-                Some(last.max(trace.reached_at(write, replica.value)?))
+        let all_reached_at = |write: usize, replicas: &ReplicaList| {
+            replicas.ids().try_fold(start, |last, replica| {
+                Some(last.max(trace.reached_at(write, replica)?))
             })
         };
         match &self.program.events[event].value {
@@ -88,12 +87,12 @@ impl Scheduler<'_> {
             }
             Event::Delivery {
                 write,
-                fate: Fate::Arrives,
+                outcome: DeliveryOutcome::Arrives,
                 replicas,
                 ..
-            } => has_reached(*write, replicas),
-            Event::Operation(operation) => match (&operation.reaching, &operation.gets) {
-                (Some(replicas), _) => has_reached(event, replicas)
+            } => all_reached_at(*write, replicas),
+            Event::Operation(operation) => match (&operation.reaching, &operation.expected_reply) {
+                (Some(replicas), _) => all_reached_at(event, replicas)
                     .map(|at| at.max(trace.first_sent_at(event).unwrap_or(start))),
                 (None, Some(expected)) if expected.value == Reply::NoAnswer => Some(start),
                 (None, _) => match trace.end_of(operation.op)? {

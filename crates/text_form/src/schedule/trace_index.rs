@@ -1,4 +1,6 @@
 //! An index over the trace of a run: which event made which write, and which message carries it to which replica.
+//!
+//! The trace is the list of [`Record`]s that the simulator produces. An event is a step of the text, identified by its index.
 
 use std::ops::RangeInclusive;
 
@@ -9,7 +11,7 @@ use replication::run::Run;
 use replication::scenario::Delivery;
 use replication::trace::{Action, Carries, Kind, MessageKind, Outcome, Record, Seq};
 
-use super::ObstacleKind;
+use crate::cause::ObstacleKind;
 use crate::resolve::{MessageId, Program, UNSCHEDULED_MS};
 
 pub(crate) struct TraceIndex<'a> {
@@ -21,7 +23,9 @@ pub(crate) struct TraceIndex<'a> {
 
 /// A message that was sent in the run.
 pub(crate) struct SentMessage {
+    /// The position of the `Sent` record in the trace.
     pub seq: Seq,
+    /// When the message was sent.
     pub at: SimTime,
     pub arrives: Option<SimTime>,
     pub from: Place,
@@ -34,14 +38,14 @@ pub(crate) struct SentMessage {
 }
 
 impl SentMessage {
-    /// Whether it is held back for an event that is not scheduled yet, or is queued behind a message that is.
+    /// Whether the message is held back for an event that is not scheduled yet, or is queued behind a message that is.
     pub fn is_held_back(&self) -> bool {
         self.arrives.is_some_and(|at| at.0 >= UNSCHEDULED_MS * 1000)
     }
 }
 
 impl<'a> TraceIndex<'a> {
-    pub fn of(program: &Program, run: &'a dyn Run) -> Self {
+    pub fn new(program: &Program, run: &'a dyn Run) -> Self {
         let (records, names) = (run.records(), &run.scenario().names);
         let name_of = |endpoint| names.place(endpoint).to_owned();
         let mut trace = TraceIndex {
@@ -49,51 +53,34 @@ impl<'a> TraceIndex<'a> {
             messages: Vec::new(),
             writes: Vec::new(),
         };
+        // For each `Sent` record, this has the number of the message among those of its kind on its link.
         let mut deliveries = Delivery::of_each_sent(records).peekable();
         for record in records {
-            match (
-                record.kind,
-                deliveries.next_if(|(seq, _)| *seq == record.seq),
-            ) {
-                (
-                    Kind::Invoked {
-                        op,
-                        action: Action::Write { write, .. },
-                    },
-                    _,
-                ) => {
+            let delivery = deliveries.next_if(|(seq, _)| *seq == record.seq);
+            match record.kind {
+                Kind::Invoked { op, action } if let Action::Write { write, .. } = action => {
                     let event = (0..program.events.len()).find(|event| {
-                        program
-                            .operation(*event)
-                            .is_some_and(|operation| operation.op == op)
+                        let operation = program.operation(*event);
+                        operation.is_some_and(|operation| operation.op == op)
                     });
                     trace.writes.extend(event.map(|event| (write, event)));
                 }
-                (
-                    Kind::Sent {
-                        message,
-                        carries,
-                        arrives,
-                        from,
-                        to,
-                        ..
-                    },
-                    Some((_, delivery)),
-                ) => {
-                    let replicates = matches!(
-                        message,
-                        MessageKind::Store
-                            | MessageKind::Append
-                            | MessageKind::Replicate
-                            | MessageKind::Hint
-                    );
-                    let replicated_write =
-                        match (carries.write.and_then(|write| trace.event_of(write)), to) {
-                            (Some(event), Place::Node(replica)) if replicates && from != to => {
-                                Some((event, replica))
-                            }
-                            _ => None,
-                        };
+                Kind::Sent {
+                    message,
+                    carries,
+                    arrives,
+                    from,
+                    to,
+                    ..
+                } if let Some((_, delivery)) = delivery => {
+                    use MessageKind::{Append, Hint, Replicate, Store};
+                    let replicates =
+                        matches!(message, Store | Append | Replicate | Hint) && from != to;
+                    let event = carries.write.and_then(|write| trace.event_of(write));
+                    let replicated_write = match to {
+                        Place::Node(replica) if replicates => event.zip(Some(replica)),
+                        _ => None,
+                    };
                     let id = MessageId {
                         kind: message,
                         from: name_of(from),
@@ -118,54 +105,49 @@ impl<'a> TraceIndex<'a> {
     }
 
     pub fn event_of(&self, write: WriteId) -> Option<usize> {
-        self.writes
-            .iter()
-            .find(|(id, _)| *id == write)
-            .map(|(_, event)| *event)
+        let found = self.writes.iter().find(|(id, _)| *id == write);
+        found.map(|(_, event)| *event)
     }
 
     pub fn write_of(&self, event: usize) -> Option<WriteId> {
-        let found = self.writes.iter().find(|(_, of)| *of == event);
+        let found = self.writes.iter().find(|(_, index)| *index == event);
         found.map(|(write, _)| *write)
     }
 
-    /// The records up to a moment, with those of that moment.
-    pub fn until(&self, at: SimTime) -> &'a [Record] {
+    /// The records up to and including a moment.
+    pub fn records_until(&self, at: SimTime) -> &'a [Record] {
         &self.records[..self.records.partition_point(|record| record.at <= at)]
     }
 
     /// The messages that serve an operation or replicate its write, and all that these cause.
-    pub fn messages_of(&self, wanted: OpId) -> Vec<&SentMessage> {
+    pub fn messages_of(&self, operation: OpId) -> Vec<&SentMessage> {
         let (mut is_caused, mut own_write) = (vec![false; self.records.len()], None);
         for record in self.records {
             is_caused[record.seq.index()] = match record.kind {
                 Kind::Invoked { op, action } => {
                     if let Action::Write { write, .. } = action
-                        && op == wanted
+                        && op == operation
                     {
                         own_write = Some(write);
                     }
-                    op == wanted
+                    op == operation
                 }
                 Kind::Sent {
                     carries: Carries { op: Some(op), .. },
                     ..
-                } if op == wanted => true,
+                } if op == operation => true,
                 Kind::Sent {
                     carries, message, ..
                 } if message.brings_data() && carries.write.is_some() => carries.write == own_write,
                 _ => record.cause.is_some_and(|cause| is_caused[cause.index()]),
             };
         }
-        Vec::from_iter(
-            self.messages
-                .iter()
-                .filter(|message| is_caused[message.seq.index()]),
-        )
+        let messages = self.messages.iter();
+        Vec::from_iter(messages.filter(|message| is_caused[message.seq.index()]))
     }
 
     /// The messages that bring the write of an event to a replica.
-    pub fn messages_carrying(
+    fn messages_carrying(
         &self,
         write: usize,
         replica: NodeId,
@@ -173,6 +155,11 @@ impl<'a> TraceIndex<'a> {
         self.messages
             .iter()
             .filter(move |message| message.replicated_write == Some((write, replica)))
+    }
+
+    /// The first message that brings the write of an event to a replica.
+    pub fn first_carrier(&self, write: usize, replica: NodeId) -> Option<&SentMessage> {
+        self.messages_carrying(write, replica).next()
     }
 
     /// When the write of an event first left for another replica.
@@ -207,31 +194,35 @@ impl<'a> TraceIndex<'a> {
         found.map(|record| record.at)
     }
 
-    /// How an operation ended.
-    pub fn end_of(&self, wanted: OpId) -> Option<(Outcome, &'a Record)> {
+    pub fn has_reached(&self, event: usize, replica: NodeId, deadline: SimTime) -> bool {
+        matches!(self.reached_at(event, replica), Some(at) if at <= deadline)
+    }
+
+    /// How an operation ended, and the record of that.
+    pub fn end_of(&self, operation: OpId) -> Option<(Outcome, &'a Record)> {
         self.records.iter().find_map(|record| match record.kind {
-            Kind::Ended { op, outcome } if op == wanted => Some((outcome, record)),
+            Kind::Ended { op, outcome } if op == operation => Some((outcome, record)),
             _ => None,
         })
     }
 
     /// The current leader, if an operation was sent to another replica after a failover, and was lost or refused.
-    pub fn missed_leader(&self, wanted: OpId) -> Option<NodeId> {
+    pub fn missed_leader(&self, operation: OpId) -> Option<NodeId> {
         let invoked = self
             .records
             .iter()
-            .find(|record| matches!(record.kind, Kind::Invoked { op, .. } if op == wanted))?;
-        let leader = self.successor(invoked.at)?;
+            .find(|record| matches!(record.kind, Kind::Invoked { op, .. } if op == operation))?;
+        let leader = self.successor_at(invoked.at)?;
         let request = self.records[invoked.seq.index()..]
             .iter()
             .find_map(|record| match record.kind {
-                Kind::Sent { from, to, .. } if from == Place::Client(wanted.client) => {
+                Kind::Sent { from, to, .. } if from == Place::Client(operation.client) => {
                     Some((record.seq, to))
                 }
                 _ => None,
             });
         let (sent, to) = request?;
-        let is_refused = matches!(self.end_of(wanted), Some((Outcome::Refused, _)));
+        let is_refused = matches!(self.end_of(operation), Some((Outcome::Refused, _)));
         let is_missed = matches!(
             self.delivery_record(sent)?.kind,
             Kind::Undelivered | Kind::Lost { cut: true }
@@ -256,7 +247,7 @@ impl<'a> TraceIndex<'a> {
     }
 
     /// The messages with a write that arrive after their sender has crashed.
-    pub fn posthumous(&self) -> Vec<MessageId> {
+    pub fn delivered_after_crash(&self) -> Vec<MessageId> {
         let crashes = Vec::from_iter(self.records.iter().filter_map(|record| match record.kind {
             Kind::Crashed { node, .. } => Some((Place::Node(node), record.seq)),
             _ => None,
@@ -276,13 +267,8 @@ impl<'a> TraceIndex<'a> {
                 crashes.iter().find(|(node, crash)| {
                     *node == from && (sent.seq..delivered.seq).contains(crash)
                 })?;
-                Some(
-                    self.messages
-                        .iter()
-                        .find(|message| message.seq == sent.seq)?
-                        .id
-                        .clone(),
-                )
+                let mut messages = self.messages.iter();
+                Some(messages.find(|message| message.seq == sent.seq)?.id.clone())
             })
             .collect()
     }
@@ -299,10 +285,10 @@ impl<'a> TraceIndex<'a> {
     }
 
     /// Whether a replica is down or paused at a moment, and which of the two.
-    pub fn stop(&self, replica: NodeId, at: SimTime) -> Option<ObstacleKind> {
-        let mut stop = None;
-        for record in self.until(at) {
-            stop = match (record.kind, stop) {
+    pub fn outage(&self, replica: NodeId, at: SimTime) -> Option<ObstacleKind> {
+        let mut outage = None;
+        for record in self.records_until(at) {
+            outage = match (record.kind, outage) {
                 (Kind::Crashed { node, .. }, _) if node == replica => Some(ObstacleKind::Down),
                 (Kind::Paused { node }, None) if node == replica => Some(ObstacleKind::Paused),
                 (Kind::Restarted { node }, _)
@@ -311,15 +297,15 @@ impl<'a> TraceIndex<'a> {
                 {
                     None
                 }
-                _ => stop,
+                _ => outage,
             };
         }
-        stop
+        outage
     }
 
     /// The last record until a moment with which a replica has gained or lost its leadership or its lease.
     pub fn last_role_change(&self, replica: NodeId, at: SimTime) -> Option<Kind> {
-        let mut kinds = self.until(at).iter().map(|record| record.kind);
+        let mut kinds = self.records_until(at).iter().map(|record| record.kind);
         kinds.rfind(|kind| {
             matches!(
                 *kind,
@@ -332,7 +318,7 @@ impl<'a> TraceIndex<'a> {
         })
     }
 
-    /// What a leader knows of its followers at a moment.
+    /// What a leader knows of its followers at a moment. `all` is the bit set of replicas that are connected and in sync at first.
     pub fn leader_state(&self, id: NodeId, at: SimTime, all: u16) -> LeaderState {
         let mut state = LeaderState {
             id,
@@ -340,7 +326,7 @@ impl<'a> TraceIndex<'a> {
             connected: all,
             in_sync: all,
         };
-        for record in self.until(at) {
+        for record in self.records_until(at) {
             match record.kind {
                 Kind::InSync { members, .. } => state.in_sync = members,
                 Kind::Promoted { node, .. } if node == id => {
@@ -362,8 +348,8 @@ impl<'a> TraceIndex<'a> {
     }
 
     /// With one leader: the newest one at a moment.
-    pub fn leader(&self, at: SimTime) -> NodeId {
-        self.successor(at).unwrap_or(NodeId(0))
+    pub fn leader_at(&self, at: SimTime) -> NodeId {
+        self.successor_at(at).unwrap_or(NodeId(0))
     }
 
     pub fn has_new_leader(&self, during: RangeInclusive<SimTime>) -> bool {
@@ -371,18 +357,16 @@ impl<'a> TraceIndex<'a> {
     }
 
     /// The last replica that has replaced a leader until then.
-    pub fn successor(&self, until: SimTime) -> Option<NodeId> {
+    pub fn successor_at(&self, until: SimTime) -> Option<NodeId> {
         self.new_leader(SimTime(1)..=until)
     }
 
     /// The last replica that is promoted in this time.
     pub fn new_leader(&self, during: RangeInclusive<SimTime>) -> Option<NodeId> {
-        self.records
-            .iter()
-            .rev()
-            .find_map(|record| match record.kind {
-                Kind::Promoted { node, .. } if during.contains(&record.at) => Some(node),
-                _ => None,
-            })
+        let mut records = self.records.iter().rev();
+        records.find_map(|record| match record.kind {
+            Kind::Promoted { node, .. } if during.contains(&record.at) => Some(node),
+            _ => None,
+        })
     }
 }

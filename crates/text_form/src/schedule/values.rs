@@ -1,4 +1,6 @@
 //! Compares the values of a run with those that an assertion expects.
+//!
+//! A replica holds one value for a key, or several siblings if it keeps concurrent writes.
 
 use replication::primitives::ids::{Held, KeyId, Value};
 use serde_json::Value as Json;
@@ -31,52 +33,56 @@ impl Verifier<'_> {
     /// Whether a replica's siblings are the expected values, in any order.
     pub fn siblings_match(&self, held: &[Held], expected: &[Json]) -> bool {
         // If the only value is a set, its items may be listed without braces.
-        if let [
-            Held {
-                value: value @ Value::Set(_),
-                ..
-            },
-        ] = held
+        if let [only] = held
+            && let Value::Set(_) = only.value
             && !expected.is_empty()
             && expected.iter().all(Json::is_string)
         {
-            return self.value_matches(*value, &expected.into());
+            return self.value_matches(only.value, &expected.into());
         }
-        held.iter().all(|held| {
-            expected
-                .iter()
-                .any(|expected| self.value_matches(held.value, expected))
-        }) && expected.iter().all(|expected| {
-            held.iter()
-                .any(|held| self.value_matches(held.value, expected))
-        })
+        held.iter()
+            .all(|held| self.is_expected(held.value, expected))
+            && expected.iter().all(|value| self.is_held(value, held))
+    }
+
+    pub fn is_expected(&self, value: Value, expected: &[Json]) -> bool {
+        expected.iter().any(|json| self.value_matches(value, json))
+    }
+
+    pub fn is_held(&self, expected: &Json, held: &[Held]) -> bool {
+        held.iter()
+            .any(|held| self.value_matches(held.value, expected))
     }
 
     /// Whether a value is the expected one. The order of a set's items is ignored, and so is letter case unless the
     /// scenario has the expected spelling too.
     pub fn value_matches(&self, value: Value, expected: &Json) -> bool {
         let names = &self.schedule.run.scenario().names;
-        let is_text = |actual: &Json, expected: &Json| match (actual.as_str(), expected.as_str()) {
-            (Some(actual), Some(expected))
-                if !names
-                    .texts
-                    .iter()
-                    .chain(&names.items)
-                    .any(|known| known == expected) =>
-            {
-                actual.to_lowercase() == expected.to_lowercase()
-            }
-            _ => actual == expected,
+        let is_known = |text: &str| {
+            names
+                .texts
+                .iter()
+                .chain(&names.items)
+                .any(|known| known == text)
         };
+        let scalar_matches =
+            |actual: &Json, expected: &Json| match (actual.as_str(), expected.as_str()) {
+                (Some(actual), Some(expected)) if !is_known(expected) => {
+                    actual.to_lowercase() == expected.to_lowercase()
+                }
+                _ => actual == expected,
+            };
         match (self.to_json(value), expected) {
             (Json::Array(actual), Json::Array(expected)) => {
                 actual.len() == expected.len()
-                    && actual
-                        .iter()
-                        .all(|actual| expected.iter().any(|expected| is_text(actual, expected)))
+                    && actual.iter().all(|actual| {
+                        expected
+                            .iter()
+                            .any(|expected| scalar_matches(actual, expected))
+                    })
             }
-            (Json::Null, Json::Array(none)) => none.is_empty(),
-            (actual, expected) => is_text(&actual, expected),
+            (Json::Null, Json::Array(items)) => items.is_empty(),
+            (actual, expected) => scalar_matches(&actual, expected),
         }
     }
 }

@@ -9,9 +9,12 @@ use replication::scenario::{Conflicts, Versions};
 use replication::trace::{Action, DetailKind, Kind, Outcome};
 use serde_json::Value as Json;
 
-use super::{Cause, Schedule, SentMessage, TraceIndex};
+use super::{Schedule, SentMessage, TraceIndex};
+use crate::cause::Cause;
 use crate::diagnostic::{Diagnostic, Span};
-use crate::parse::{Fate, Reply, Spanned, System, Verdict, keywords, print_values};
+use crate::parse::{
+    DeliveryOutcome, Reply, Spanned, System, Verdict, canonical, keywords, print_values,
+};
 use crate::resolve::{Event, MessageId, Operation, Program};
 
 /// Answers questions about a finished run. Its methods are spread over the modules beside this one.
@@ -25,21 +28,21 @@ type VerifyResult = Result<(), Diagnostic>;
 
 /// An assertion that the run contradicts.
 pub(crate) struct FailedAssertion {
-    /// The index of its event. An `expect` is about the end of the run, and has the index after the last event.
+    /// The index of the event. An `expect` is about the end of the run, and has the index after the last event.
     pub event: usize,
     pub error: Diagnostic,
 }
 
 /// Verifies the events in source order, and then the `expect` lines.
 pub(crate) fn verify(program: &Program, schedule: &Schedule) -> Result<(), FailedAssertion> {
-    let first = Verifier::of(program, schedule).failures().next();
+    let first = Verifier::new(program, schedule).failures().next();
     first.map_or(Ok(()), Err)
 }
 
 /// Rejects a program whose arithmetic overflows. Unlike a run with a false assertion, that run would show a wrong
 /// number.
 pub(crate) fn check_overflow(program: &Program, schedule: &Schedule) -> VerifyResult {
-    Verifier::of(program, schedule)
+    Verifier::new(program, schedule)
         .overflow()
         .map_or(Ok(()), |event| Err(overflow_error(program, event)))
 }
@@ -53,8 +56,8 @@ fn overflow_error(program: &Program, event: usize) -> Diagnostic {
 }
 
 impl<'a> Verifier<'a> {
-    pub fn of(program: &'a Program, schedule: &'a Schedule) -> Self {
-        let trace = TraceIndex::of(program, schedule.run.as_ref());
+    pub fn new(program: &'a Program, schedule: &'a Schedule) -> Self {
+        let trace = TraceIndex::new(program, schedule.run.as_ref());
         Verifier {
             program,
             schedule,
@@ -65,7 +68,7 @@ impl<'a> Verifier<'a> {
     /// The false assertions: those about events in source order, and then those of the `expect` lines.
     pub fn failures(&self) -> impl Iterator<Item = FailedAssertion> {
         let end = self.program.events.len();
-        let failure = |(event, checked): (usize, VerifyResult)| {
+        let to_failure = |(event, checked): (usize, VerifyResult)| {
             Some(FailedAssertion {
                 event,
                 error: checked.err()?,
@@ -80,33 +83,35 @@ impl<'a> Verifier<'a> {
                 (event, self.verify_result(event)),
             ]
         });
-        let mut of_events = Vec::from_iter(overflow.into_iter().chain(checked).filter_map(failure));
+        let mut event_failures =
+            Vec::from_iter(overflow.into_iter().chain(checked).filter_map(to_failure));
         // A result may stand on a later line than its operation.
-        of_events.sort_by_key(|failure| failure.error.line);
-        let expected = self.program.expected.iter();
-        let verdicts = expected.map(move |line| (end, self.verify_promises(line)));
-        of_events.into_iter().chain(verdicts.filter_map(failure))
+        event_failures.sort_by_key(|failure| failure.error.line);
+        let expect_lines = self.program.expect_lines.iter();
+        let verdicts = expect_lines.map(move |line| (end, self.verify_promises(line)));
+        event_failures
+            .into_iter()
+            .chain(verdicts.filter_map(to_failure))
     }
 
+    /// Verifies the `gets` of an operation, if it has one.
     fn verify_result(&self, event: usize) -> VerifyResult {
         match self.program.operation(event) {
-            Some(
-                operation @ Operation {
-                    gets: Some(expected),
-                    ..
-                },
-            ) => self.verify_reply(event, operation, expected),
+            Some(operation) if let Some(expected) = &operation.expected_reply => {
+                self.verify_reply(event, operation, expected)
+            }
             _ => Ok(()),
         }
     }
 
+    /// Verifies everything else that an event asserts.
     fn verify_event(&self, event: usize) -> VerifyResult {
         let span = &self.program.events[event].span;
         match &self.program.events[event].value {
             Event::Operation(operation) => {
                 let mut reaching = operation.reaching.iter().flat_map(|list| &list.value);
                 reaching.try_for_each(|replica| {
-                    self.verify_arrival(event, replica, Fate::Arrives, event)
+                    self.verify_arrival(event, replica, DeliveryOutcome::Arrives, event)
                 })
             }
             Event::Delivery {
@@ -115,13 +120,8 @@ impl<'a> Verifier<'a> {
                 applies_to_all: true,
                 ..
             } => {
-                let is_sent = |replica: &Spanned<NodeId>| {
-                    self.trace
-                        .messages_carrying(*write, replica.value)
-                        .next()
-                        .is_some()
-                };
-                if replicas.value.iter().any(is_sent) {
+                let is_sent = |replica| self.trace.first_carrier(*write, replica).is_some();
+                if replicas.ids().any(is_sent) {
                     Ok(())
                 } else {
                     Err(span.error(format!(
@@ -132,18 +132,18 @@ impl<'a> Verifier<'a> {
             }
             Event::Delivery {
                 write,
-                fate,
+                outcome,
                 replicas,
                 ..
             } => replicas
                 .value
                 .iter()
-                .try_for_each(|replica| self.verify_arrival(*write, replica, *fate, event)),
+                .try_for_each(|replica| self.verify_arrival(*write, replica, *outcome, event)),
             Event::Message {
-                which,
+                id,
                 is_numbered,
-                fate,
-            } => self.verify_message(event, which, *is_numbered, *fate),
+                outcome,
+            } => self.verify_message(event, id, *is_numbered, *outcome),
             Event::Has {
                 replica,
                 key,
@@ -160,37 +160,37 @@ impl<'a> Verifier<'a> {
         &self,
         write: usize,
         replica: &Spanned<NodeId>,
-        fate: Fate,
+        outcome: DeliveryOutcome,
         event: usize,
     ) -> VerifyResult {
-        let (name, what) = (
-            self.program.symbols.replica_name(replica.value),
-            self.describe_write(write),
-        );
+        let name = self.program.symbols.replica_name(replica.value);
+        let what = self.describe_write(write);
         let (start, end) = (self.schedule.starts[event], self.schedule.ends[event]);
-        let first = self.trace.messages_carrying(write, replica.value).next();
-        let reason = match (fate, self.trace.reached_at(write, replica.value)) {
-            (Fate::Arrives, Some(at)) if (start..=end).contains(&at) => return Ok(()),
-            (Fate::Arrives, Some(at)) if at < start => {
+        let first = self.trace.first_carrier(write, replica.value);
+        let reason = match (outcome, self.trace.reached_at(write, replica.value)) {
+            (DeliveryOutcome::Arrives, Some(at)) if (start..=end).contains(&at) => return Ok(()),
+            (DeliveryOutcome::Arrives, Some(at)) if at < start => {
                 format!(
                     "{what} is at {name} already, since {}",
                     self.describe_line_at(at)
                 )
             }
-            (Fate::Arrives, _) => {
+            (DeliveryOutcome::Arrives, _) => {
                 let cause = self.why_not_arrived(write, replica.value, end);
-                return Err(self.explained(
+                return Err(self.error_with_cause(
                     replica.span,
                     &format!("{what} can't reach {name} here"),
                     cause,
                 ));
             }
-            (Fate::NeverReaches, Some(at)) => format!(
+            (DeliveryOutcome::NeverReaches, Some(at)) => format!(
                 "{what} does reach {name}, {}. Unlike “{}”, this line says that it never does",
                 self.describe_time(at),
-                keywords::LOST_ON_THE_WAY[0]
+                canonical(keywords::LOST_ON_THE_WAY)
             ),
-            (Fate::Lost, _) if first.is_none() => format!("no message takes {what} to {name}"),
+            (DeliveryOutcome::Lost, _) if first.is_none() => {
+                format!("no message takes {what} to {name}")
+            }
             _ => return Ok(()),
         };
         Err(replica.span.error(reason))
@@ -199,16 +199,16 @@ impl<'a> Verifier<'a> {
     fn verify_message(
         &self,
         event: usize,
-        which: &MessageId,
+        id: &MessageId,
         is_numbered: bool,
-        fate: Fate,
+        outcome: DeliveryOutcome,
     ) -> VerifyResult {
         let MessageId {
             kind,
             from,
             to,
             number,
-        } = which;
+        } = id;
         let (span, kind) = (self.program.events[event].span, kind.name());
         let sent = self
             .trace
@@ -220,9 +220,9 @@ impl<'a> Verifier<'a> {
             .collect();
         let count = sent
             .iter()
-            .filter(|message| message.id.kind == which.kind)
+            .filter(|message| message.id.kind == id.kind)
             .count();
-        let Some(message) = sent.iter().find(|message| message.id == *which) else {
+        let Some(message) = sent.iter().find(|message| message.id == *id) else {
             let mut kinds: Vec<&str> = Vec::new();
             for message in &sent {
                 let name = message.id.kind.name();
@@ -252,9 +252,9 @@ impl<'a> Verifier<'a> {
             .is_some_and(|record| {
                 record.kind == Kind::Delivered && record.at <= self.schedule.ends[event]
             });
-        if fate == Fate::Arrives && !arrived {
+        if outcome == DeliveryOutcome::Arrives && !arrived {
             let cause = self.why_undelivered(message, self.schedule.ends[event]);
-            Err(self.explained(span, "it can't arrive here", cause))
+            Err(self.error_with_cause(span, "it can't arrive here", cause))
         } else {
             Ok(())
         }
@@ -268,10 +268,8 @@ impl<'a> Verifier<'a> {
         else {
             return Ok(());
         };
-        let (name, during) = (
-            symbols.replica_name(candidate),
-            self.schedule.starts[event]..=self.schedule.ends[event],
-        );
+        let name = symbols.replica_name(candidate);
+        let during = self.schedule.starts[event]..=self.schedule.ends[event];
         // A wait above may have let it take over already.
         let earlier = || {
             self.lasting_successor(event)
@@ -288,13 +286,13 @@ impl<'a> Verifier<'a> {
                 self.why_not_promoted(candidate, event),
             ),
         };
-        Err(self.explained(span, &what, cause))
+        Err(self.error_with_cause(span, &what, cause))
     }
 
     /// The replica that has replaced a leader, and still leads after this event.
     fn lasting_successor(&self, event: usize) -> Option<NodeId> {
         let end = self.schedule.ends[event];
-        let leader = self.trace.successor(end)?;
+        let leader = self.trace.successor_at(end)?;
         let last = self.trace.records.iter().rfind(|record| {
             record.at <= end
                 && matches!(record.kind, Kind::Promoted { node, .. } | Kind::SteppedDown { node, .. } | Kind::Crashed { node, .. } if node == leader)
@@ -308,7 +306,7 @@ impl<'a> Verifier<'a> {
         operation: &Operation,
         expected: &Spanned<Reply>,
     ) -> VerifyResult {
-        let client = &self.program.symbols.clients[usize::from(operation.op.client.0)];
+        let client = self.program.symbols.client_name(operation.op.client);
         if let (Reply::Values(values), count @ 2..) = (&expected.value, operation.keys.len())
             && values.len() != count
         {
@@ -346,8 +344,8 @@ impl<'a> Verifier<'a> {
             print_reply(&expected.value)
         );
         Err(self
-            .explained(expected.span, &what, cause)
-            .corrected(expected.span, actual))
+            .error_with_cause(expected.span, &what, cause)
+            .with_correction(expected.span, actual))
     }
 
     /// The reply that a read got, and why it differs from `expected`. If they are equivalent, returns `expected`
@@ -363,7 +361,7 @@ impl<'a> Verifier<'a> {
         } else {
             &[]
         };
-        let (mut values, mut reason) = (Vec::new(), None);
+        let (mut values, mut mismatch) = (Vec::new(), None);
         for (index, key) in operation.keys.iter().enumerate() {
             let (mut held, mut lookups) = (Vec::new(), Vec::new());
             let (has_one_key, id) = (operation.keys.len() == 1, self.key_id(key));
@@ -382,7 +380,10 @@ impl<'a> Verifier<'a> {
                         held: seen,
                     } if (op, key) == (operation.op, id) && (has_one_key || held.is_empty()) => {
                         let source = lookups.iter().position(|(node, _)| *node == from);
-                        if let (Some(source), true) = (source, held.is_empty()) {
+                        // The replica whose value the client got first goes to the front.
+                        if let Some(source) = source
+                            && held.is_empty()
+                        {
                             lookups.swap(0, source);
                         }
                         held.push(seen);
@@ -395,49 +396,46 @@ impl<'a> Verifier<'a> {
             } else {
                 expected_values.get(index..=index).unwrap_or_default()
             };
-            if reason.is_none() && !held.is_empty() && !self.siblings_match(&held, expected_values)
+            if mismatch.is_none()
+                && !held.is_empty()
+                && !self.siblings_match(&held, expected_values)
             {
                 // The value does not explain why there is an answer at all.
-                lookups.retain(|_| !expected_values.is_empty());
-                reason = Some(self.why_other_value(event, &lookups, key, &held, expected_values));
+                if expected_values.is_empty() {
+                    lookups.clear();
+                }
+                mismatch = Some(self.why_other_value(event, &lookups, key, &held, expected_values));
             }
             values.extend(held.iter().map(|held| self.to_json(held.value)));
         }
-        reason.map_or((expected.clone(), None), |reason| {
-            (Reply::Values(values), reason)
+        mismatch.map_or((expected.clone(), None), |mismatch| {
+            (Reply::Values(values), mismatch)
         })
     }
 
     /// Like [`Self::actual_read_reply`], for the values that the acknowledgement of a write carries.
     fn actual_write_reply(&self, operation: &Operation, expected: &[Json]) -> Reply {
-        let returned = self
-            .schedule
-            .run
-            .details()
-            .iter()
-            .find_map(|detail| match &detail.kind {
-                DetailKind::Returned { op, values, .. } if *op == operation.op => Some(values),
-                _ => None,
-            });
+        let mut details = self.schedule.run.details().iter();
+        let returned = details.find_map(|detail| match &detail.kind {
+            DetailKind::Returned { op, values, .. } if *op == operation.op => Some(values),
+            _ => None,
+        });
         // Without siblings, "done" carries nothing that the client does not know.
-        let written = self
-            .trace
-            .records
-            .iter()
-            .find_map(|record| match record.kind {
-                Kind::Invoked {
-                    op,
-                    action:
-                        Action::Write {
-                            change: Change::Set(value),
-                            ..
-                        },
-                } if op == operation.op => Some(Held {
-                    value,
-                    ..Held::default()
-                }),
-                _ => None,
-            });
+        let mut records = self.trace.records.iter();
+        let written = records.find_map(|record| match record.kind {
+            Kind::Invoked {
+                op,
+                action:
+                    Action::Write {
+                        change: Change::Set(value),
+                        ..
+                    },
+            } if op == operation.op => Some(Held {
+                value,
+                ..Held::default()
+            }),
+            _ => None,
+        });
         match returned.map_or(written.as_slice(), |held| &held[..]) {
             [] => Reply::Done,
             held if self.siblings_match(held, expected) => Reply::Values(expected.to_vec()),
@@ -455,22 +453,15 @@ impl<'a> Verifier<'a> {
         let (scenario, at) = (self.schedule.run.scenario(), self.schedule.ends[event]);
         let mut run = run::open(Arc::clone(scenario), scenario.seed);
         run.seek(at);
-        let (node, id) = (
-            run.nodes().swap_remove(usize::from(replica.0)),
-            self.key_id(key),
-        );
+        let node = run.nodes().swap_remove(usize::from(replica.0));
+        let id = self.key_id(key);
         let siblings = node
             .siblings
             .iter()
             .filter(|(key, _)| *key == id)
             .map(|(_, held)| *held);
-        let held: Vec<Held> = node
-            .held
-            .get(usize::from(id.0))
-            .copied()
-            .into_iter()
-            .chain(siblings)
-            .collect();
+        let main_value = node.held.get(usize::from(id.0)).copied();
+        let held = Vec::from_iter(main_value.into_iter().chain(siblings));
         let is_hinted = |value| {
             let write = self
                 .program
@@ -484,19 +475,18 @@ impl<'a> Verifier<'a> {
         if self.siblings_match(&held, &expected.value) || expected.value.iter().all(is_hinted) {
             return Ok(());
         }
-        let (name, actual) = (
-            self.program.symbols.replica_name(replica),
-            print_values(&self.siblings_to_json(&held)),
-        );
+        let name = self.program.symbols.replica_name(replica);
+        let actual = print_values(&self.siblings_to_json(&held));
         let cause = self.why_other_value(event, &[(replica, at)], key, &held, &expected.value);
         let what = format!("{name} has {actual}, not {}", print_values(&expected.value));
         Err(self
-            .explained(expected.span, &what, cause)
-            .corrected(expected.span, actual))
+            .error_with_cause(expected.span, &what, cause)
+            .with_correction(expected.span, actual))
     }
 
     fn verify_promises(&self, line: &Spanned<Vec<Spanned<Verdict>>>) -> VerifyResult {
         let promises = &line.value;
+        // `None` if nothing in the run tests the promise.
         let is_broken = |expected: &Spanned<Verdict>| {
             let verdict = self.schedule.run.verdict(expected.value.promise);
             (verdict.state == State::Broken || verdict.checked > 0)
@@ -525,7 +515,7 @@ impl<'a> Verifier<'a> {
                 format!("“{name}” is kept in this run"),
                 Some(self.why_kept(promise)),
             ),
-            (None, _) if promise == Promise::Linearizable && self.has_no_registers() => (
+            (None, _) if promise == Promise::Linearizable && self.merges_or_keeps_siblings() => (
                 format!("“{name}” is not judged if values are merged, or kept as siblings"),
                 None,
             ),
@@ -550,11 +540,11 @@ impl<'a> Verifier<'a> {
                 (!names.is_empty()).then(|| format!("expect {word} {}", names.join(", ")))
             });
         Err(self
-            .explained(failed.span, &what, cause)
-            .corrected(line.span, lines.collect::<Vec<_>>().join("\n")))
+            .error_with_cause(failed.span, &what, cause)
+            .with_correction(line.span, lines.collect::<Vec<_>>().join("\n")))
     }
 
-    fn has_no_registers(&self) -> bool {
+    fn merges_or_keeps_siblings(&self) -> bool {
         let structure = &self.schedule.run.scenario().structure;
         match self.program.system {
             System::ManyLeaders => {
@@ -568,9 +558,9 @@ impl<'a> Verifier<'a> {
 
 fn print_reply(reply: &Reply) -> String {
     match reply {
-        Reply::Done => keywords::DONE[0].to_owned(),
-        Reply::Refused => keywords::REFUSED[0].to_owned(),
-        Reply::NoAnswer => keywords::NO_ANSWER[0].to_owned(),
+        Reply::Done => canonical(keywords::DONE).to_owned(),
+        Reply::Refused => canonical(keywords::REFUSED).to_owned(),
+        Reply::NoAnswer => canonical(keywords::NO_ANSWER).to_owned(),
         Reply::Values(values) => print_values(values),
     }
 }

@@ -10,22 +10,22 @@ use crate::parse::{Reply, Spanned, System};
 use crate::resolve::{Event, Operation, Program};
 
 pub(crate) fn run_warnings(program: &Program, schedule: &Schedule) -> Vec<Diagnostic> {
-    let verifier = Verifier::of(program, schedule);
-    let of_operations = (0..program.events.len()).filter_map(|event| {
+    let verifier = Verifier::new(program, schedule);
+    let event_warnings = (0..program.events.len()).filter_map(|event| {
         verifier
             .unasserted_outcome(event)
             .or_else(|| verifier.non_numeric_operand(event))
             .or_else(|| verifier.bypassed_cut(event))
     });
-    of_operations
+    event_warnings
         .chain(short_timeouts(program))
-        .chain(hand_over_in_a_puzzle(program))
+        .chain(predecessor_in_a_puzzle(program))
         .collect()
 }
 
 /// The lines whose operation is never answered, although the text does not say or arrange that.
 pub(crate) fn unanswered_lines(program: &Program, schedule: &Schedule) -> Vec<usize> {
-    let verifier = Verifier::of(program, schedule);
+    let verifier = Verifier::new(program, schedule);
     let events = (0..program.events.len()).filter(|event| verifier.is_left_unanswered(*event));
     Vec::from_iter(events.map(|event| program.events[event].span.line))
 }
@@ -37,19 +37,18 @@ impl Verifier<'_> {
 
     fn is_left_unanswered(&self, event: usize) -> bool {
         self.program.operation(event).is_some_and(|operation| {
-            operation.gets.is_none()
+            operation.expected_reply.is_none()
                 && self.is_unanswered(operation.op)
                 && !self.is_held_up_on_purpose(event, operation)
         })
     }
 
+    /// Warns of a refusal or a timeout that no `gets` asserts, and of an asserted timeout that comes only after the last line.
     fn unasserted_outcome(&self, event: usize) -> Option<Diagnostic> {
-        let (operation, span) = (
-            self.program.operation(event)?,
-            self.program.events[event].span,
-        );
-        let client = &self.program.symbols.clients[usize::from(operation.op.client.0)];
-        let (reply, cause) = match (self.trace.end_of(operation.op), &operation.gets) {
+        let operation = self.program.operation(event)?;
+        let span = self.program.events[event].span;
+        let client = self.program.symbols.client_name(operation.op.client);
+        let (reply, cause) = match (self.trace.end_of(operation.op), &operation.expected_reply) {
             (Some((Outcome::Unknown, _)), None)
                 if !operation.is_routed
                     && let Some(leader) = self.trace.unasked_leader(operation.op) =>
@@ -66,28 +65,25 @@ impl Verifier<'_> {
             (Some((_, record)), Some(expected)) if expected.value == Reply::NoAnswer => {
                 let later = (event + 1..self.program.events.len())
                     .rfind(|later| self.program.operation(*later).is_some())?;
-                let (line, seconds) = (
-                    self.program.events[later].span.line,
-                    self.schedule
-                        .run
-                        .settings()
-                        .client_timeout_us
-                        .div_ceil(1_000_000),
-                );
-                return (self.schedule.ends.last() < Some(&record.at)).then(|| expected.span.error(format!(
+                let line = self.program.events[later].span.line;
+                let timeout_us = self.schedule.run.settings().client_timeout_us;
+                let seconds = timeout_us.div_ceil(1_000_000);
+                let outlasts_text = self.schedule.ends.last() < Some(&record.at);
+                return outlasts_text.then(|| expected.span.error(format!(
                     "{client} gives up only after the last line, and still waits during line {line}. To let {client} give up first, add “wait {seconds} seconds”"
                 )));
             }
             _ => return None,
         };
-        let is_write = operation.change.is_some() && self.is_unanswered(operation.op);
-        let consequence = if is_write {
+        let is_unacknowledged_write =
+            operation.change.is_some() && self.is_unanswered(operation.op);
+        let consequence = if is_unacknowledged_write {
             ", so this write is never acknowledged"
         } else {
             ""
         };
         let mut warning =
-            self.explained(span, &format!("{client} gets {reply}{consequence}"), cause);
+            self.error_with_cause(span, &format!("{client} gets {reply}{consequence}"), cause);
         warning.message += &format!(". If you mean that, add “gets {reply}”");
         Some(warning)
     }
@@ -95,27 +91,31 @@ impl Verifier<'_> {
     /// Whether a write stays unfinished because the text delays or drops its messages, and not because of a fault.
     fn is_held_up_on_purpose(&self, write: usize, operation: &Operation) -> bool {
         let messages = self.trace.messages_of(operation.op);
-        let steers = |event: &Spanned<Event>| match &event.value {
-            Event::Delivery { write: own, .. } => *own == write,
-            Event::Message { which, .. } => messages.iter().any(|message| message.id == *which),
+        let controls_its_delivery = |event: &Spanned<Event>| match &event.value {
+            Event::Delivery { write: other, .. } => *other == write,
+            Event::Message { id, .. } => messages.iter().any(|message| message.id == *id),
             _ => false,
         };
         operation.change.is_some()
-            && (operation.reaching.is_some() || self.program.events.iter().any(steers))
+            && (operation.reaching.is_some()
+                || self.program.events.iter().any(controls_its_delivery))
             && !self
                 .why_no_answer(operation)
                 .is_some_and(|cause| cause.is_from_faults())
     }
 
-    /// Without a coordinator, a request goes from its client to each copy. So a cut between copies does not stop it.
+    /// Warns of a cut between copies that stops nothing: without a coordinator, a request goes from its client to each copy.
     fn bypassed_cut(&self, event: usize) -> Option<Diagnostic> {
         let (program, records) = (self.program, self.trace.records);
         let Event::Scripted(entry) = program.events[event].value else {
             return None;
         };
         let cut = &program.document["script"][entry];
-        let has_operation = (event..program.events.len()).any(|it| program.operation(it).is_some());
-        let loses_message = records.iter().any(|it| it.kind == Kind::Lost { cut: true });
+        let has_operation =
+            (event..program.events.len()).any(|later| program.operation(later).is_some());
+        let loses_message = records
+            .iter()
+            .any(|record| record.kind == Kind::Lost { cut: true });
         let is_bypassed = program.system == System::Leaderless
             && program.document["protocol"]["coordinator"] != "node"
             && cut.get("cut").and(cut.get("from")).is_some()
@@ -127,6 +127,7 @@ impl Verifier<'_> {
     }
 }
 
+/// Warns that `set /preset` keeps the short default timeouts, if the text waits.
 fn short_timeouts(program: &Program) -> Option<Diagnostic> {
     let name = program.document["preset"].as_str()?;
     let waits = program
@@ -144,18 +145,15 @@ fn short_timeouts(program: &Program) -> Option<Diagnostic> {
     })
 }
 
-fn hand_over_in_a_puzzle(program: &Program) -> Option<Diagnostic> {
+fn predecessor_in_a_puzzle(program: &Program) -> Option<Diagnostic> {
     let has_predecessor = |event: &usize| {
         program
             .operation(*event)
             .is_some_and(|operation| operation.predecessor.is_some())
     };
-    let event = (0..program.events.len())
-        .find(has_predecessor)
-        .filter(|_| program.document["puzzle"].is_object())?;
-    Some(
-        program.events[event]
-            .span
-            .error("a puzzle can't have “after hearing from”, since its player chooses the order"),
-    )
+    let event = (0..program.events.len()).find(has_predecessor)?;
+    let span = program.events[event].span;
+    program.document["puzzle"].is_object().then(|| {
+        span.error("a puzzle can't have “after hearing from”, since its player chooses the order")
+    })
 }

@@ -1,7 +1,9 @@
-//! Proposes the edits that are worth a simulation: one more event, another delivery of a message, or one more
-//! setting.
+//! Proposes edits that might make a failing text true: one more event, another delivery of a message, or one more setting.
 //!
-//! Each has a cost, which estimates how much it changes the author's story.
+//! The false line is the first that the run contradicts. Each edit has a cost, which estimates how much it changes the
+//! author's story. Events are identified by their index in [`Program::events`], and a write by the index of its event.
+
+use std::iter::once;
 
 use replication::primitives::ids::NodeId;
 use replication::scenario::Repair;
@@ -10,9 +12,9 @@ use replication::trace::{Kept, Kind};
 use serde_json::Value as Json;
 
 use super::draft::{Draft, Edit};
-use crate::parse::keywords::{self, NUMBERS, SWITCHES};
-use crate::parse::{self, Fate, Reply, Setting, Statement, System, print_key, print_name};
-use crate::resolve::{self, Event, Program};
+use crate::parse::keywords::{self, NUMERIC_SETTINGS, SWITCHES, canonical};
+use crate::parse::{self, DeliveryOutcome, Reply, Setting, System, print_key, print_name};
+use crate::resolve::{self, Event, Program, client_step};
 use crate::schedule::{self, Schedule, TraceIndex};
 
 /// The cost of an event that the author has merely left out. Each line of distance from the false line adds 1.
@@ -21,7 +23,7 @@ const EVENT_COST: u32 = 10;
 const LOSS_COST: u32 = 13;
 /// The loss of an answer.
 const LOST_ANSWER_COST: u32 = 15;
-/// An arrival directly after its write, which undoes the author's `reaching`.
+/// An arrival directly after its write. That undoes the author's `reaching`, which holds the write back from other replicas.
 const UNDOING_COST: u32 = 18;
 /// A setting that the author has not named. Two events near the false line are tried first.
 const SETTING_COST: u32 = 24;
@@ -30,117 +32,100 @@ const POSITIONS_MAX: usize = 6;
 /// How many writes above the false line are tried with another delivery.
 const WRITES_MAX: usize = 4;
 
+/// Edits with their costs.
 type Candidates = Vec<(u32, Edit)>;
 
-/// A run with its first failed assertion. For a failed `expect`, `event` is the index after the last event.
+fn with_cost(cost: u32, edits: impl IntoIterator<Item = Edit>) -> Candidates {
+    edits.into_iter().map(|edit| (cost, edit)).collect()
+}
+
+/// A run with its first failed assertion.
 pub(super) struct Failure<'a> {
     pub program: &'a Program,
     pub schedule: &'a Schedule,
     pub trace: &'a TraceIndex<'a>,
-    pub event: usize,
+    /// The event of the false line. For an `expect`, the index after the last event.
+    pub failed_event: usize,
 }
 
 impl Failure<'_> {
     /// All edits that add or change an event, with their costs.
     pub fn candidates(&self) -> Candidates {
-        let mut candidates = Vec::from_iter(self.takeover().map(|edit| (EVENT_COST + 1, edit)));
-        candidates.extend(self.longer_timeouts());
-        let is_position = |event: &usize| *event == self.event || self.allows_line_before(*event);
-        let positions = (1..=self.event)
-            .rev()
-            .filter(is_position)
-            .take(POSITIONS_MAX);
+        let failed = self.failed_event;
+        let mut candidates = with_cost(EVENT_COST + 1, self.takeover_edit());
+        candidates.extend(self.timeout_candidates());
+        // A position is the event before which a new line goes.
+        let is_position = |event: &usize| *event == failed || self.allows_line_before(*event);
+        let positions = (1..=failed).rev().filter(is_position).take(POSITIONS_MAX);
         for (position, cost) in positions.zip(EVENT_COST..) {
             candidates.push((cost, self.line_before(position, "wait".to_owned())));
-            let recoveries = (0..position).flat_map(|fault| self.recoveries(fault, position));
+            let recoveries = (0..position).flat_map(|fault| self.recovery_lines(fault, position));
             candidates.extend(recoveries.map(|line| (cost, self.line_before(position, line))));
-            let undoes = position < self.event
-                && self.writes_before(position).next()
-                    == (0..position).rfind(|event| !self.program.is_say(*event));
+            let previous_event = (0..position).rfind(|event| !self.program.is_say(*event));
+            let follows_write =
+                position < failed && self.writes_before(position).next() == previous_event;
             // The author has held that write back so that a later one is concurrent with it.
-            if undoes && self.writes_before(self.event).next() >= Some(position) {
+            if follows_write && self.writes_before(failed).next() >= Some(position) {
                 continue;
             }
-            let cost = if undoes { UNDOING_COST } else { cost };
-            candidates.extend(
-                self.arrivals_before(position)
-                    .into_iter()
-                    .map(|edit| (cost, edit)),
-            );
+            let cost = if follows_write { UNDOING_COST } else { cost };
+            candidates.extend(with_cost(cost, self.arrival_edits(position)));
         }
-        if self.writes_before(self.event + 1).next() == Some(self.event) {
-            // Its "done" may need one more replica.
-            candidates.extend(
-                self.arrivals_before(self.event + 1)
-                    .into_iter()
-                    .map(|edit| (UNDOING_COST, edit)),
-            );
+        if self.writes_before(failed + 1).next() == Some(failed) {
+            // The false line is a write, whose "done" may need one more replica.
+            candidates.extend(with_cost(UNDOING_COST, self.arrival_edits(failed + 1)));
         }
-        for write in self.writes_before(self.event + 1) {
-            candidates.extend(
-                self.held_back(write)
-                    .into_iter()
-                    .map(|edit| (EVENT_COST + 1, edit)),
-            );
-            candidates.extend(self.redirected(write).map(|edit| (EVENT_COST, edit)));
-            candidates.extend(self.lost(write).into_iter().map(|edit| (LOSS_COST, edit)));
+        for write in self.writes_before(failed + 1) {
+            candidates.extend(with_cost(EVENT_COST + 1, self.hold_back_edits(write)));
+            candidates.extend(with_cost(EVENT_COST, self.redirect_edit(write)));
+            candidates.extend(with_cost(LOSS_COST, self.loss_edits(write)));
         }
-        candidates.extend(self.reads().into_iter().map(|edit| (EVENT_COST, edit)));
-        candidates.extend(self.lost_answer().map(|edit| (LOST_ANSWER_COST, edit)));
+        candidates.extend(with_cost(EVENT_COST, self.read_edits()));
+        candidates.extend(with_cost(LOST_ANSWER_COST, self.lost_answer_edit()));
         candidates
     }
 
     /// The few edits to try after one that made no progress: reads, and lines directly above the false line.
     pub fn follow_up_candidates(&self, draft: &Draft) -> Candidates {
+        let mut edits = vec![self.line_before(self.failed_event, "wait".to_owned())];
         // To hold a write back only to let it arrive later would tell another story.
-        let may_arrive = draft.has_new_line() || draft.cost >= SETTING_COST;
-        let arrivals = self
-            .arrivals_before(self.event)
-            .into_iter()
-            .filter(|_| may_arrive);
-        let edits = [self.line_before(self.event, "wait".to_owned())]
-            .into_iter()
-            .chain(arrivals)
-            .chain(self.reads());
-        edits
-            .zip(EVENT_COST + 2..)
-            .map(|(edit, cost)| (cost, edit))
-            .collect()
+        if draft.has_new_line() || draft.cost >= SETTING_COST {
+            edits.extend(self.arrival_edits(self.failed_event));
+        }
+        edits.extend(self.read_edits());
+        (EVENT_COST + 2..).zip(edits).collect()
     }
 
     /// Whether a new line may stand before this event. A `say` belongs to the line above it, and one line can have
     /// several events.
     fn allows_line_before(&self, event: usize) -> bool {
-        !self.program.is_say(event) && self.line(event - 1) != self.line(event)
+        !self.program.is_say(event) && self.line_number(event - 1) != self.line_number(event)
     }
 
-    fn line(&self, event: usize) -> usize {
+    fn line_number(&self, event: usize) -> usize {
         self.program.events[event].span.line
     }
 
-    fn line_before(&self, event: usize, new: String) -> Edit {
+    /// The edit that inserts a line before an event, or after the last one.
+    fn line_before(&self, event: usize, new_line: String) -> Edit {
         if event < self.program.events.len() {
-            Edit::LineBefore(self.line(event), new)
+            Edit::LineBefore(self.line_number(event), new_line)
         } else {
-            Edit::LineAfter(self.program.last_line_of(event - 1), new)
+            Edit::LineAfter(self.program.last_line_of(event - 1), new_line)
         }
     }
 
+    /// The last few writes before an event, the latest first.
     fn writes_before(&self, event: usize) -> impl Iterator<Item = usize> {
-        let is_write = |event: &usize| {
-            self.program
-                .operation(*event)
-                .is_some_and(|operation| operation.change.is_some())
-        };
-        (0..event.min(self.program.events.len()))
-            .rev()
-            .filter(is_write)
+        let earlier = (0..event.min(self.program.events.len())).rev();
+        earlier
+            .filter(|event| self.program.change(*event).is_some())
             .take(WRITES_MAX)
     }
 
-    /// The entry of the script that an event has. It is null for other events.
-    fn entry(&self, event: usize) -> &Json {
-        match self.program.events.get(event).map(|event| &event.value) {
+    /// The entry of an event in the scenario's `script`, or null if it has none.
+    fn script_entry(&self, event: usize) -> &Json {
+        match self.program.event(event) {
             Some(Event::Scripted(entry)) => &self.program.document["script"][entry],
             _ => &Json::Null,
         }
@@ -148,17 +133,20 @@ impl Failure<'_> {
 
     /// The lines that would end the fault of an event before `position`, unless the author ends it. To keep its part
     /// in the story, the fault must last for all operations and takeovers above the false line, and for at least one.
-    fn recoveries(&self, fault: usize, position: usize) -> Vec<String> {
-        let last_operation = (fault..self.event).rfind(|event| {
-            self.program.operation(*event).is_some() || !self.entry(*event)["promote"].is_null()
+    fn recovery_lines(&self, fault: usize, position: usize) -> Vec<String> {
+        let last_operation = (fault..self.failed_event).rfind(|event| {
+            self.program.operation(*event).is_some()
+                || !self.script_entry(*event)["promote"].is_null()
         });
         if last_operation.is_none_or(|operation| operation >= position) {
             return Vec::new();
         }
-        let entry = self.entry(fault);
-        let mut later = (fault + 1..self.program.events.len()).map(|event| self.entry(event));
+        let entry = self.script_entry(fault);
+        let mut later =
+            (fault + 1..self.program.events.len()).map(|event| self.script_entry(event));
         let line = |node: &Json, verb: keywords::Keyword| {
-            Some(format!("{} {}", print_name(node.as_str()?), verb[0]))
+            let name = print_name(node.as_str()?);
+            Some(format!("{} {}", name, canonical(verb)))
         };
         if let Some(node) = entry.get("crash")
             && later.all(|later| later["restart"] != *node)
@@ -175,189 +163,172 @@ impl Failure<'_> {
         } else if let Some(nodes) = entry["set"][keywords::NOT_APPLYING].as_array()
             && later.all(|later| later["set"].is_null())
         {
-            Vec::from_iter(
-                nodes
-                    .iter()
-                    .filter_map(|node| line(node, keywords::APPLIES_AGAIN)),
-            )
+            let applies_again = |node| line(node, keywords::APPLIES_AGAIN);
+            nodes.iter().filter_map(applies_again).collect()
         } else {
             Vec::new()
         }
     }
 
-    /// A successor for a leader that has stopped: the replica to which the author sends the false write.
-    fn takeover(&self) -> Option<Edit> {
-        let Event::Operation(operation) = &self.program.events.get(self.event)?.value else {
-            return None;
-        };
-        let (op, now) = (operation.op, self.schedule.starts[self.event]);
-        let name = self.program.document["clients"][usize::from(op.client.0)]["does"]
-            [op.number as usize]["via"]
-            .as_str()?;
+    /// Adds a successor for a leader that has stopped: the replica to which the author sends the false write.
+    fn takeover_edit(&self) -> Option<Edit> {
+        let operation = self.program.operation(self.failed_event)?;
+        let now = self.schedule.starts[self.failed_event];
+        let name = client_step(&self.program.document, operation.op)["via"].as_str()?;
         let needs_leader = self.program.system == System::OneLeader
             && operation.is_routed
             && operation.change.is_some()
-            && self.trace.stop(self.trace.leader(now), now).is_some();
-        needs_leader.then(|| {
-            self.line_before(
-                self.event,
-                format!("{} {}", print_name(name), keywords::TAKES_OVER[0]),
-            )
-        })
+            && self.trace.outage(self.trace.leader_at(now), now).is_some();
+        let line = format!("{} {}", print_name(name), canonical(keywords::TAKES_OVER));
+        needs_leader.then(|| self.line_before(self.failed_event, line))
     }
 
     /// More time for a client that gives up, unless the author has chosen its timeout.
-    fn longer_timeouts(&self) -> Candidates {
+    fn timeout_candidates(&self) -> Candidates {
         if !self.program.document["network"]["client_timeout_ms"].is_null() {
             return Vec::new();
         }
-        let lines = schedule::longer_timeouts(self.program, self.trace, self.event);
-        (UNDOING_COST + 1..)
-            .zip(lines.into_iter().map(|line| self.line_before(0, line)))
-            .collect()
+        let lines = schedule::longer_timeouts(self.program, self.trace, self.failed_event);
+        let edits = lines.into_iter().map(|line| self.line_before(0, line));
+        (UNDOING_COST + 1..).zip(edits).collect()
     }
 
-    /// A read that repairs a replica, and a read by each writer whose write builds on what it has read.
-    fn reads(&self) -> Vec<Edit> {
-        let is_leaderless = self.program.system == System::Leaderless;
-        let mut repairs = is_leaderless && self.schedule.run.settings().repair != Repair::Off;
-        let mut records = self.trace.records.iter();
-        let has_siblings = records.any(|record| {
-            matches!(
-                record.kind,
-                Kind::Conflict {
-                    kept: Kept::Both,
-                    ..
-                }
-            )
-        });
+    /// Adds a read that repairs a replica, or a read by a writer whose write builds on what it has read.
+    fn read_edits(&self) -> Vec<Edit> {
+        let program = self.program;
+        let is_leaderless = program.system == System::Leaderless;
+        let mut tries_repair = is_leaderless && self.schedule.run.settings().repair != Repair::Off;
+        let has_siblings =
+            self.trace.records.iter().any(
+                |record| matches!(record.kind, Kind::Conflict { kept, .. } if kept == Kept::Both),
+            );
         let mut edits = Vec::new();
-        for write in self.writes_before(self.event + 1) {
-            let Some(operation) = self.program.operation(write) else {
+        for write in self.writes_before(self.failed_event + 1) {
+            let Some(operation) = program.operation(write) else {
                 continue;
             };
-            let (client, key) = (usize::from(operation.op.client.0), &operation.keys[0]);
-            let name = print_name(&self.program.symbols.clients[client]);
-            let mut read = format!("{name} {} {}", keywords::READS[0], print_key(key));
-            if repairs && write < self.event {
-                edits.push(self.line_before(self.event, read.clone()));
-                repairs = self.program.symbols.keys.len() > 1;
+            let (key, verb) = (&operation.keys[0], canonical(keywords::READS));
+            let name = print_name(program.symbols.client_name(operation.op.client));
+            let mut read = format!("{name} {} {}", verb, print_key(key));
+            if tries_repair && write < self.failed_event {
+                edits.push(self.line_before(self.failed_event, read.clone()));
+                tries_repair = program.symbols.keys.len() > 1;
             }
             // Without a leader, the client computes a sum or a set itself.
-            let computes = is_leaderless && !matches!(operation.change, Some(("write", _)));
-            if (has_siblings || computes)
-                && self
-                    .program
-                    .last_write_before(write, Some(key), None)
-                    .is_some()
-            {
-                let step =
-                    &self.program.document["clients"][client]["does"][operation.op.number as usize];
-                if let Some(via) = step["via"].as_str().filter(|_| operation.is_routed) {
-                    let word = if is_leaderless {
+            let is_computed = is_leaderless && !matches!(operation.change, Some(("write", _)));
+            let has_earlier_write = program.last_write_before(write, Some(key), None).is_some();
+            if (has_siblings || is_computed) && has_earlier_write {
+                if operation.is_routed
+                    && let Some(via) = client_step(&program.document, operation.op)["via"].as_str()
+                {
+                    let keyword = if is_leaderless {
                         keywords::VIA
                     } else {
                         keywords::FROM
                     };
-                    read += &format!(" {} {}", word[0], print_name(via));
+                    read += &format!(" {} {}", canonical(keyword), print_name(via));
                 }
                 edits.push(self.line_before(write, read));
             }
         }
         // A read before an earlier write changes less of what the later writers know.
         edits.reverse();
-        edits.extend(self.stale_reads());
+        if self.failed_event == program.events.len() {
+            let lines = self.stale_read_lines().into_iter();
+            edits.extend(lines.map(|line| self.line_before(self.failed_event, line)));
+        }
         edits
     }
 
     /// For a false `expect`: a last read from replicas that a write has not reached yet, by each client of its key.
-    fn stale_reads(&self) -> Vec<Edit> {
+    fn stale_read_lines(&self) -> Vec<String> {
         let (program, mut lines) = (self.program, Vec::new());
-        let asked = if program.system == System::Leaderless {
-            self.schedule.run.settings().r
-        } else {
-            1
+        let read_quorum = match program.system {
+            System::Leaderless => self.schedule.run.settings().r,
+            _ => 1,
         };
-        for write in self
-            .writes_before(self.event)
-            .filter(|_| self.event == program.events.len())
-        {
-            let (waiting, key) = (
-                self.waiting_for(write, self.event),
-                program.operation(write).map(|write| &write.keys[0]),
-            );
-            let (Some(replicas), Some(key)) = (waiting.get(..asked.into()), key) else {
+        for write in self.writes_before(self.failed_event) {
+            let pending = self.pending_replicas(write, self.failed_event);
+            let key = program.operation(write).map(|write| &write.keys[0]);
+            let (Some(replicas), Some(key)) = (pending.get(..read_quorum.into()), key) else {
                 continue;
             };
-            for operation in (write..self.event)
-                .rev()
-                .filter_map(|event| program.operation(event))
-            {
-                let client =
-                    print_name(&program.symbols.clients[usize::from(operation.op.client.0)]);
-                let line = format!(
-                    "{client} reads {} from {}",
-                    print_key(key),
-                    program.symbols.print_replicas(replicas)
-                );
+            let replicas = program.symbols.print_replicas(replicas);
+            let events = (write..self.failed_event).rev();
+            for operation in events.filter_map(|event| program.operation(event)) {
+                let client = print_name(program.symbols.client_name(operation.op.client));
+                let line = format!("{client} reads {} from {}", print_key(key), replicas);
                 if operation.keys.contains(key) && !lines.contains(&line) {
                     lines.push(line);
                 }
             }
         }
-        Vec::from_iter(
-            lines
-                .into_iter()
-                .map(|line| self.line_before(self.event, line)),
-        )
+        lines
     }
 
     /// Edits that deliver, before `position`, a write that is still held back there.
-    fn arrivals_before(&self, position: usize) -> Vec<Edit> {
-        let mut lines = Vec::new();
+    fn arrival_edits(&self, position: usize) -> Vec<Edit> {
+        let mut edits = Vec::new();
         for write in self.writes_before(position) {
-            let Some(subject) = self.program.print_write_reference(write, position) else {
-                continue;
-            };
-            for replicas in self.subsets(&self.waiting_for(write, position)) {
-                lines.push(format!(
-                    "{subject} {} {}",
-                    keywords::REACHES[0],
-                    self.program.symbols.print_replicas(&replicas)
-                ));
-            }
+            let lines = self.delivery_lines(write, position, position, keywords::REACHES);
+            edits.extend(
+                lines
+                    .into_iter()
+                    .map(|line| self.line_before(position, line)),
+            );
         }
-        lines
-            .into_iter()
-            .map(|line| self.line_before(position, line))
-            .collect()
+        edits
+    }
+
+    /// Edits that lose a write instead of holding it back, so that it can arrive when the protocol sends it again.
+    fn loss_edits(&self, write: usize) -> Vec<Edit> {
+        let lines = self.delivery_lines(
+            write,
+            write + 1,
+            self.failed_event,
+            keywords::LOST_ON_THE_WAY,
+        );
+        let insert = |line| Edit::LineAfter(self.program.last_line_of(write), line);
+        lines.into_iter().map(insert).collect()
+    }
+
+    /// Lines such as "x = 1 reaches Pune" to insert before `position`, for the replicas that lack a write until `event`.
+    fn delivery_lines(
+        &self,
+        write: usize,
+        position: usize,
+        event: usize,
+        verb: keywords::Keyword,
+    ) -> Vec<String> {
+        let Some(subject) = self.program.print_write_reference(write, position) else {
+            return Vec::new();
+        };
+        let line = |replicas: Vec<NodeId>| {
+            let replicas = self.program.symbols.print_replicas(&replicas);
+            format!("{subject} {} {}", canonical(verb), replicas)
+        };
+        let subsets = self.subsets(&self.pending_replicas(write, event));
+        subsets.into_iter().map(line).collect()
     }
 
     /// The replicas that `reaching` keeps a write from until this event, and that no line lets it reach.
-    fn waiting_for(&self, write: usize, event: usize) -> Vec<NodeId> {
-        let is_held = self
-            .program
-            .operation(write)
-            .is_some_and(|operation| operation.reaching.is_some());
-        let mut replicas = self.unnamed(write);
+    fn pending_replicas(&self, write: usize, event: usize) -> Vec<NodeId> {
+        if self.program.reaching(write).is_none() {
+            return Vec::new();
+        }
+        let mut replicas = self.unnamed_recipients(write);
         replicas.retain(|replica| {
-            is_held
-                && self
-                    .trace
-                    .reached_at(write, *replica)
-                    .is_none_or(|at| at >= self.schedule.starts[event])
+            let reached_at = self.trace.reached_at(write, *replica);
+            reached_at.is_none_or(|at| at >= self.schedule.starts[event])
         });
         replicas
     }
 
     /// The replicas that no line names for a write, without the one that takes it from its client.
-    fn unnamed(&self, write: usize) -> Vec<NodeId> {
+    fn unnamed_recipients(&self, write: usize) -> Vec<NodeId> {
         let mut replicas = self.program.unnamed_replicas(write);
         replicas.retain(|replica| {
-            self.trace
-                .messages_carrying(write, *replica)
-                .next()
-                .is_some()
+            self.trace.first_carrier(write, *replica).is_some()
                 || self.trace.reached_at(write, *replica).is_none()
         });
         replicas
@@ -365,118 +336,69 @@ impl Failure<'_> {
 
     /// The subsets of `replicas` to try: those that the false line names, each one alone, and all together.
     fn subsets(&self, replicas: &[NodeId]) -> Vec<Vec<NodeId>> {
-        let named = replicas
-            .iter()
-            .copied()
-            .filter(|replica| self.is_asked(*replica))
-            .collect();
+        let mut named = replicas.to_vec();
+        named.retain(|replica| match self.program.event(self.failed_event) {
+            Some(Event::Has { replica: asked, .. }) => asked == replica,
+            Some(Event::Operation(operation)) => operation.read_from.contains(replica),
+            _ => false,
+        });
+        let singles = replicas.iter().map(|replica| vec![*replica]);
         let mut subsets: Vec<Vec<NodeId>> = Vec::new();
-        for group in [named]
-            .into_iter()
-            .chain(replicas.iter().map(|replica| vec![*replica]))
-            .chain([replicas.to_vec()])
-        {
-            if !group.is_empty() && !subsets.contains(&group) {
-                subsets.push(group);
+        for subset in once(named).chain(singles).chain([replicas.to_vec()]) {
+            if !subset.is_empty() && !subsets.contains(&subset) {
+                subsets.push(subset);
             }
         }
         subsets
     }
 
-    fn is_asked(&self, replica: NodeId) -> bool {
-        match self
-            .program
-            .events
-            .get(self.event)
-            .map(|event| &event.value)
-        {
-            Some(Event::Has { replica: named, .. }) => *named == replica,
-            Some(Event::Operation(operation)) => operation.read_from.contains(&replica),
-            _ => false,
-        }
-    }
-
     /// Edits that add `reaching` to a write that reaches all replicas at once.
-    fn held_back(&self, write: usize) -> Vec<Edit> {
-        if self
-            .program
-            .operation(write)
-            .is_some_and(|operation| operation.reaching.is_some())
-        {
+    fn hold_back_edits(&self, write: usize) -> Vec<Edit> {
+        if self.program.reaching(write).is_some() {
             return Vec::new();
         }
-        let mut reached = self.unnamed(write);
+        let mut reached = self.unnamed_recipients(write);
         reached.retain(|replica| {
-            self.trace
-                .reached_at(write, *replica)
-                .is_some_and(|at| at <= self.schedule.ends[write])
+            let reached_at = self.trace.reached_at(write, *replica);
+            reached_at.is_some_and(|at| at <= self.schedule.ends[write])
         });
-        let without = |late: Vec<NodeId>| {
-            let on_time = Vec::from_iter(
-                reached
-                    .iter()
-                    .copied()
-                    .filter(|replica| !late.contains(replica)),
-            );
-            let clause = format!(
-                " {} {}",
-                keywords::REACHING[0],
-                self.program.symbols.print_replicas(&on_time)
-            );
+        let hold_back = |late: Vec<NodeId>| {
+            let mut on_time = reached.clone();
+            on_time.retain(|replica| !late.contains(replica));
+            let on_time = self.program.symbols.print_replicas(&on_time);
+            let clause = format!(" {} {}", canonical(keywords::REACHING), on_time);
             Edit::Append(self.program.events[write].span, clause)
         };
-        self.subsets(&reached).into_iter().map(without).collect()
+        self.subsets(&reached).into_iter().map(hold_back).collect()
     }
 
     /// An edit that adds `via` to a write that was sent to a deposed leader.
-    fn redirected(&self, write: usize) -> Option<Edit> {
-        let operation = self
-            .program
-            .operation(write)
-            .filter(|operation| !operation.is_routed)?;
-        let leader = self
-            .program
-            .symbols
-            .print_replicas(&[self.trace.missed_leader(operation.op)?]);
-        Some(Edit::Append(
-            self.program.events[write].span,
-            format!(" {} {leader}", keywords::VIA[0]),
-        ))
-    }
-
-    /// Edits that lose a write instead of holding it back, so that it can arrive when the protocol sends it again.
-    fn lost(&self, write: usize) -> Vec<Edit> {
-        let Some(subject) = self.program.print_write_reference(write, write + 1) else {
-            return Vec::new();
-        };
-        let lose = |replicas: Vec<NodeId>| {
-            let line = format!(
-                "{subject} {} {}",
-                keywords::LOST_ON_THE_WAY[0],
-                self.program.symbols.print_replicas(&replicas)
-            );
-            Edit::LineAfter(self.program.last_line_of(write), line)
-        };
-        self.subsets(&self.waiting_for(write, self.event))
-            .into_iter()
-            .map(lose)
-            .collect()
-    }
-
-    fn lost_answer(&self) -> Option<Edit> {
-        let Event::Operation(operation) = &self.program.events.get(self.event)?.value else {
+    fn redirect_edit(&self, write: usize) -> Option<Edit> {
+        let operation = self.program.operation(write)?;
+        if operation.is_routed {
             return None;
-        };
-        operation
-            .gets
-            .as_ref()
-            .filter(|gets| gets.value == Reply::NoAnswer)?;
-        let answer = self
+        }
+        let leader = self.trace.missed_leader(operation.op)?;
+        let leader = self.program.symbols.print_replicas(&[leader]);
+        let clause = format!(" {} {leader}", canonical(keywords::VIA));
+        Some(Edit::Append(self.program.events[write].span, clause))
+    }
+
+    /// An edit that loses the reply, if the false line says "gets no answer".
+    fn lost_answer_edit(&self) -> Option<Edit> {
+        let operation = self.program.operation(self.failed_event)?;
+        if operation.expected_reply.as_ref()?.value != Reply::NoAnswer {
+            return None;
+        }
+        let (_, ended) = self.trace.end_of(operation.op)?;
+        let line = self
             .trace
-            .reply_message(self.trace.end_of(operation.op)?.1)?;
+            .reply_message(ended)?
+            .id
+            .print_line(DeliveryOutcome::Lost);
         Some(Edit::LineAfter(
-            self.program.last_line_of(self.event),
-            answer.id.line(Fate::Lost),
+            self.program.last_line_of(self.failed_event),
+            line,
         ))
     }
 }
@@ -484,10 +406,9 @@ impl Failure<'_> {
 /// An edit for each setting that decides something that neither the author nor the preset has decided.
 pub(super) fn settings(text: &str) -> Candidates {
     let statements = parse::statements(text).unwrap_or_default();
-    let system_line = statements
-        .iter()
-        .find(|statement| matches!(statement.value, Statement::System { .. }));
-    let Some((line, program)) = system_line.zip(resolve::declarations_only(&statements)) else {
+    let system_line = parse::system_lines(&statements).next();
+    let Some(((_, span), program)) = system_line.zip(resolve::declarations_only(&statements))
+    else {
         return Vec::new();
     };
     let preset =
@@ -498,64 +419,57 @@ pub(super) fn settings(text: &str) -> Candidates {
         .map(|(field, _)| field.as_str());
     let explicit = resolve::settings::all(&statements)
         .filter_map(|setting| field_of(&setting.value, program.system));
-    let named = Vec::from_iter(explicit.chain(preset_fields).map(canonical_field));
-    choices(&program)
+    let decided = Vec::from_iter(explicit.chain(preset_fields).map(representative_field));
+    supported_settings(&program)
         .into_iter()
-        .filter(|(_, field)| !named.contains(&canonical_field(field)))
+        .filter(|(_, field)| !decided.contains(&representative_field(field)))
         .map(|(setting, field)| {
             // Without a leader, version vectors also bring a coordinator, which can help by accident.
             let cost = SETTING_COST + u32::from(field == "/protocol/versions");
-            (cost, Edit::Append(line.span, format!("  {setting}")))
+            (cost, Edit::Append(span, format!("  {setting}")))
         })
         .collect()
 }
 
 /// The source text and the JSON pointer of each setting that the system supports.
-fn choices(program: &Program) -> Vec<(String, &'static str)> {
+fn supported_settings(program: &Program) -> Vec<(String, &'static str)> {
     let switches = SWITCHES.iter().filter_map(|switch| {
-        Some((
-            switch.spellings[0].to_owned(),
-            switch.field(program.system)?,
-        ))
+        let field = switch.field(program.system)?;
+        Some((switch.name().to_owned(), field))
     });
     // Without regions, a quorum by region would only overrule the author's W.
     let is_useless = |field| {
-        field == keywords::CLOCKS
+        field == keywords::SHOW_CLOCKS
             || field == keywords::WRITE_QUORUM && program.symbols.regions.is_empty()
     };
     let mut choices = Vec::from_iter(switches.filter(|(_, field)| !is_useless(*field)));
-    let (quorums, partitions) = NUMBERS.split_at(3);
+    let (quorums, partitions) = NUMERIC_SETTINGS.split_at(3);
     let (numbers, range) = match program.system {
         System::Leaderless => (quorums, 1..=program.symbols.replicas.len()),
         System::OneLeader => (partitions, 2..=2),
         System::Chain | System::ManyLeaders => return choices,
     };
-    for (word, field) in numbers {
-        choices.extend(
-            range
-                .clone()
-                .rev()
-                .map(|number| (format!("{} {number}", word[0]), *field)),
-        );
+    for (keyword, field) in numbers {
+        for number in range.clone().rev() {
+            choices.push((format!("{} {number}", canonical(keyword)), *field));
+        }
     }
     if program.system == System::OneLeader {
-        let followers = program.symbols.replicas[1..].iter();
-        choices.extend(followers.map(|name| {
-            (
-                format!("{} {}", keywords::WAITING_FOR[0], print_name(name)),
-                keywords::MODE,
-            )
-        }));
+        for follower in &program.symbols.replicas[1..] {
+            let keyword = canonical(keywords::WAITING_FOR);
+            let setting = format!("{} {}", keyword, print_name(follower));
+            choices.push((setting, keywords::ACK_MODE));
+        }
     }
     choices
 }
 
 /// Maps all fields that decide the same thing to one of them.
-fn canonical_field(field: &str) -> &str {
+fn representative_field(field: &str) -> &str {
     match field {
         "/protocol/last_to_arrive" => "/protocol/versions",
         keywords::WRITE_QUORUM => "/protocol/w",
-        _ if field.starts_with("/protocol/ack") => keywords::MODE,
+        _ if field.starts_with("/protocol/ack") => keywords::ACK_MODE,
         _ => field,
     }
 }
@@ -564,7 +478,7 @@ fn field_of(setting: &Setting, system: System) -> Option<&str> {
     match setting {
         Setting::Switch(switch) => switch.field(system),
         Setting::Field(pointer, _) => Some(pointer),
-        Setting::WaitingFor(_) => Some(keywords::MODE),
+        Setting::WaitingFor(_) => Some(keywords::ACK_MODE),
         Setting::Preset(_) => None,
     }
 }

@@ -11,37 +11,40 @@ pub(super) enum Edit {
     Append(Span, String),
 }
 
+/// The author's text with the edits that the search for a suggestion has applied so far.
 #[derive(Clone)]
 pub(super) struct Draft {
     pub text: String,
     /// A description of each edit so far.
     pub edits: Vec<String>,
+    /// The sum of the costs of the edits.
     pub cost: u32,
     /// The numbers of the lines that edits have added.
-    added: Vec<usize>,
+    added_lines: Vec<usize>,
 }
 
 impl Draft {
-    pub fn of(text: &str) -> Self {
+    pub fn new(text: &str) -> Self {
         Draft {
             text: text.to_owned(),
             edits: Vec::new(),
             cost: 0,
-            added: Vec::new(),
+            added_lines: Vec::new(),
         }
     }
 
-    /// The number that a line had before the edits. `None` if one of them has added it.
+    /// The number that a line had before the edits. `None` if an edit has added it.
     pub fn original_line(&self, line: usize) -> Option<usize> {
-        let above = self.added.iter().filter(|added| **added < line).count();
-        (!self.added.contains(&line)).then_some(line - above)
+        let above = self.added_lines.iter().filter(|n| **n < line).count();
+        (!self.added_lines.contains(&line)).then_some(line - above)
     }
 
     pub fn has_new_line(&self) -> bool {
-        !self.added.is_empty()
+        !self.added_lines.is_empty()
     }
 
-    pub fn with(&self, edit: &Edit, cost: u32) -> Draft {
+    /// Returns a copy with one more edit.
+    pub fn with_edit(&self, edit: &Edit, cost: u32) -> Draft {
         let mut edited = self.clone();
         edited.cost += cost;
         edited.edits.push(self.describe(edit));
@@ -56,25 +59,25 @@ impl Draft {
     fn add_line(&mut self, number: usize, new: &str) {
         let (offset, inserted) = parse::line_after(&self.text, number - 1, new);
         self.text.insert_str(offset, &inserted);
-        for added in &mut self.added {
+        for added in &mut self.added_lines {
             *added += usize::from(*added >= number);
         }
-        self.added.push(number);
+        self.added_lines.push(number);
     }
 
     fn describe(&self, edit: &Edit) -> String {
-        let named = |line| {
+        let line_name = |line| {
             self.original_line(line)
                 .map_or("that".to_owned(), |line| format!("line {line}"))
         };
         let description = match edit {
             // Both would be "before line 7", which does not say their order.
-            Edit::LineBefore(line, new) if self.added.contains(&(line - 1)) => {
+            Edit::LineBefore(line, new) if self.added_lines.contains(&(line - 1)) => {
                 format!("add “{new}” after that")
             }
-            Edit::LineBefore(line, new) => format!("add “{new}” before {}", named(*line)),
-            Edit::LineAfter(line, new) => format!("add “{new}” after {}", named(*line)),
-            Edit::Append(span, new) => format!("add “{}” to {}", new.trim(), named(span.line)),
+            Edit::LineBefore(line, new) => format!("add “{new}” before {}", line_name(*line)),
+            Edit::LineAfter(line, new) => format!("add “{new}” after {}", line_name(*line)),
+            Edit::Append(span, new) => format!("add “{}” to {}", new.trim(), line_name(span.line)),
         };
         text::escape::line(&description).into_owned()
     }

@@ -1,4 +1,4 @@
-//! The rules for faults, waits, `has`, and the delivery of writes and messages.
+//! The grammar rules for faults, waits, `has`, and the delivery of writes and messages.
 
 use replication::primitives::names::MessageKind;
 use serde_json::Value as Json;
@@ -14,17 +14,20 @@ use crate::parse::combinators::{
     punctuation, spanned, starts_with_keyword, token,
 };
 use crate::parse::keywords::*;
-use crate::parse::lexer::Token;
-use crate::parse::{Fate, Fault, Ident, IdentList, Spanned, Statement, WriteKind, WriteReference};
+use crate::parse::lexer::{Token, is_digit};
+use crate::parse::{
+    DeliveryOutcome, Fault, Ident, IdentList, Link, Spanned, Statement, WriteKind, WriteReference,
+};
 
 /// No figure has more messages of one kind.
 const MESSAGES_MAX: u32 = 50_000;
 
+/// "Oslo crashes", "Oslo, Lima have x = 1" or "Oslo has no x".
 pub(super) fn node_event(input: &mut Input<'_>) -> ParseResult<Statement> {
     let nodes = names(input)?;
     fillers(input);
-    let plural = [(CRASH, Fault::Crash), (RESTART, Fault::Restart)];
-    if let Some((_, fault)) = plural.into_iter().find(|(word, _)| eat(input, word)) {
+    let plural_faults = [(CRASH, Fault::Crash), (RESTART, Fault::Restart)];
+    if let Some((_, fault)) = plural_faults.into_iter().find(|(verb, _)| eat(input, verb)) {
         return Ok(Statement::Fault(nodes, fault));
     }
     let faults = [
@@ -71,127 +74,93 @@ fn key_and_values(input: &mut Input<'_>) -> ParseResult<(Ident, Spanned<Vec<Json
     Ok((key, values))
 }
 
-/// The lines that begin with "cut" or "heal".
-pub(super) fn link(input: &mut Input<'_>) -> ParseResult<Statement> {
-    if eat(
-        input,
-        &["the network heals", "the partition heals", "the link heals"],
-    ) {
+/// "cut Oslo from Lima", "heal", or "the link between Oslo and Lima is cut".
+pub(super) fn cut_or_heal(input: &mut Input<'_>) -> ParseResult<Statement> {
+    const ALL_HEALS: Keyword = &["the network heals", "the partition heals", "the link heals"];
+    const ALL_LINKS: Keyword = &["all", "everything", "the network", "the partition"];
+    if eat(input, ALL_HEALS) {
         return Ok(Statement::Heal(None, None));
     }
     if starts_with_keyword(input.input, &["the link between", "the connection between"]) {
-        eat(input, LINK);
-        let LinkEnds {
-            one,
-            other,
-            is_one_way,
-        } = ends(input)?;
+        let link = link(input)?;
         fillers(input);
-        let fates: [(Keyword, bool); 4] = [
+        let verbs: [(Keyword, bool); 4] = [
             (&["is cut", "is cut off"], true),
             (CRASHES, true),
             (&["is healed", "is restored"], false),
             (RESTARTS, false),
         ];
-        return Ok(if longest_keyword(input, fates)? {
-            Statement::Cut {
-                one,
-                other,
-                is_one_way,
-            }
+        let is_cut = longest_keyword(input, verbs)?;
+        return Ok(if is_cut {
+            Statement::Cut(link)
         } else {
-            Statement::Heal(Some(one), other)
+            Statement::Heal(Some(link.from), link.to)
         });
     }
     let is_cut = longest_keyword(input, [(CUT, true), (&["heal"], false)])?;
-    if !is_cut
-        && (eat(
-            input,
-            &["all", "everything", "the network", "the partition"],
-        ) || input.is_empty() && name(input).is_err())
-    {
+    // At the end of the line, `name` always fails. It runs so that completion offers names after "heal".
+    if !is_cut && (eat(input, ALL_LINKS) || input.is_empty() && name(input).is_err()) {
         return Ok(Statement::Heal(None, None));
     }
-    eat(input, LINK);
-    let LinkEnds {
-        one,
-        other,
-        is_one_way,
-    } = ends(input)?;
+    let link = link(input)?;
     if is_cut {
-        Ok(Statement::Cut {
-            one,
-            other,
-            is_one_way,
-        })
-    } else if is_one_way {
+        Ok(Statement::Cut(link))
+    } else if link.is_one_way {
         Err(EmptyError)
     } else {
-        Ok(Statement::Heal(Some(one), other))
+        Ok(Statement::Heal(Some(link.from), link.to))
     }
 }
 
-/// The two ends of a link.
-struct LinkEnds {
-    one: IdentList,
-    /// `None` means everybody else.
-    other: Option<IdentList>,
-    /// Whether only the direction from `one` to `other` is meant.
-    is_one_way: bool,
-}
-
-fn ends(input: &mut Input<'_>) -> ParseResult<LinkEnds> {
+/// "the link between A and B", "from A to B", "A from B, one way", or just "A".
+fn link(input: &mut Input<'_>) -> ParseResult<Link> {
     const TO: Keyword = &["to", "->", "→"];
-    let singleton = |ident: Ident| Spanned {
-        span: ident.span,
-        value: vec![ident],
-    };
+    eat(input, LINK);
+    let (from, to, is_one_way);
     if eat(input, &["between"]) {
-        let (one, (), other) = (name, keyword(AND), names).parse_next(input)?;
-        return Ok(LinkEnds {
-            one: singleton(one),
-            other: Some(other),
-            is_one_way: false,
-        });
+        let (first, (), others) = (name, keyword(AND), names).parse_next(input)?;
+        from = Spanned {
+            span: first.span,
+            value: vec![first],
+        };
+        (to, is_one_way) = (Some(others), false);
+    } else {
+        let is_directed = eat(input, &["from"]);
+        from = names(input)?;
+        if is_directed || starts_with_keyword(input.input, TO) {
+            to = Some(preceded(keyword(TO), names).parse_next(input)?);
+            eat(input, ONE_WAY);
+            is_one_way = true;
+        } else {
+            to = opt(preceded(keyword(FROM), names)).parse_next(input)?;
+            let one_way = (opt(punctuation(',')), keyword(ONE_WAY));
+            is_one_way = opt(one_way).parse_next(input)?.is_some();
+        }
     }
-    let is_directed = eat(input, &["from"]);
-    let one = names(input)?;
-    if is_directed || starts_with_keyword(input.input, TO) {
-        let other = preceded(keyword(TO), names).parse_next(input)?;
-        eat(input, ONE_WAY);
-        return Ok(LinkEnds {
-            one,
-            other: Some(other),
-            is_one_way: true,
-        });
-    }
-    let other = opt(preceded(keyword(FROM), names)).parse_next(input)?;
-    let is_one_way = opt((opt(punctuation(',')), keyword(ONE_WAY)))
-        .parse_next(input)?
-        .is_some();
-    Ok(LinkEnds {
-        one,
-        other,
+    Ok(Link {
+        from,
+        to,
         is_one_way,
     })
 }
 
 /// "Oslo is cut off from Lima", "Oslo comes back online".
 pub(super) fn cut_off(input: &mut Input<'_>) -> ParseResult<Statement> {
-    let one = names(input)?;
+    let from = names(input)?;
     fillers(input);
     if eat(input, ONLINE) {
-        return Ok(Statement::Heal(Some(one), None));
+        return Ok(Statement::Heal(Some(from), None));
     }
     expect_keyword(input, CUT_OFF)?;
-    let other = opt(preceded(keyword(FROM), names)).parse_next(input)?;
-    Ok(Statement::Cut {
-        one,
-        other,
+    let to = opt(preceded(keyword(FROM), names)).parse_next(input)?;
+    Ok(Statement::Cut(Link {
+        from,
+        to,
         is_one_way: false,
-    })
+    }))
 }
 
+/// "wait", or "wait for 5 seconds".
 pub(super) fn wait(input: &mut Input<'_>) -> ParseResult<Statement> {
     expect_keyword(input, &["wait"])?;
     let ms = if eat(input, &["for"]) {
@@ -205,21 +174,17 @@ pub(super) fn wait(input: &mut Input<'_>) -> ParseResult<Statement> {
 /// "5 seconds", "1.5s" or "500 ms", in whole ms.
 fn duration(input: &mut Input<'_>) -> ParseResult<u64> {
     let (thousandths, suffix_ms) = token(input, Expected::Number, |token| {
-        let unit = token
-            .text
-            .trim_start_matches(|character: char| character.is_ascii_digit() || character == '.');
+        let unit = token.text.trim_start_matches(|c| is_digit(c) || c == '.');
         let number = &token.text[..token.text.len() - unit.len()];
         let (parse_str, decimals) = number.split_once('.').unwrap_or((number, ""));
-        let digits = format!("{parse_str}{decimals:0<3}");
-        let thousandths: u64 = digits
-            .parse()
-            .ok()
-            .filter(|_| !number.is_empty() && decimals.len() <= 3)?;
-        let mut units = UNITS.iter().filter(|(spellings, _)| {
-            spellings
-                .iter()
-                .any(|spelling| spelling.eq_ignore_ascii_case(unit))
-        });
+        if number.is_empty() || decimals.len() > 3 {
+            return None;
+        }
+        let thousandths: u64 = format!("{parse_str}{decimals:0<3}").parse().ok()?;
+        let is_unit = |spelling: &&str| spelling.eq_ignore_ascii_case(unit);
+        let mut units = UNITS
+            .iter()
+            .filter(|(spellings, _)| spellings.iter().any(is_unit));
         let suffix_ms = units.next().map(|(_, ms)| *ms);
         (unit.is_empty() || suffix_ms.is_some()).then_some((thousandths, suffix_ms))
     })?;
@@ -227,33 +192,32 @@ fn duration(input: &mut Input<'_>) -> ParseResult<u64> {
     Ok(thousandths.saturating_mul(unit_ms).div_ceil(1000))
 }
 
-/// Where a write arrives, or is lost.
+/// Where a write arrives or is lost: "x = 1 reaches Pune", or "the write to Pune is lost".
 pub(super) fn delivery(input: &mut Input<'_>) -> ParseResult<Statement> {
-    let which = alt((write_by_noun, write_by_key)).parse_next(input)?;
-    let to = if eat(input, &["to"]) {
-        Some(names(input)?)
-    } else {
-        None
-    };
+    let write = alt((write_by_noun, write_by_key)).parse_next(input)?;
+    let mut replicas = eat(input, &["to"]).then(|| names(input)).transpose()?;
     fillers(input);
-    let fates = [
-        (REACHES, (Fate::Arrives, true)),
-        (NEVER_REACHES, (Fate::NeverReaches, true)),
-        (LOST_ON_THE_WAY, (Fate::Lost, true)),
-        (IS_LOST, (Fate::Lost, false)),
+    // The flag says whether a list of replicas follows the verb.
+    let is_lost = (IS_LOST, (DeliveryOutcome::Lost, false));
+    let verbs = [
+        (REACHES, (DeliveryOutcome::Arrives, true)),
+        (NEVER_REACHES, (DeliveryOutcome::NeverReaches, true)),
+        (LOST_ON_THE_WAY, (DeliveryOutcome::Lost, true)),
+        is_lost,
     ];
-    let (fate, has_list) = match to {
-        Some(_) => longest_keyword(input, [(ARRIVES, (Fate::Arrives, false)), fates[3]])?,
-        None => longest_keyword(input, fates)?,
+    let (outcome, has_list) = match replicas {
+        Some(_) => longest_keyword(
+            input,
+            [(ARRIVES, (DeliveryOutcome::Arrives, false)), is_lost],
+        )?,
+        None => longest_keyword(input, verbs)?,
     };
-    let replicas = if has_list {
-        Some(recipients(input)?)
-    } else {
-        to
-    };
+    if has_list {
+        replicas = Some(recipients(input)?);
+    }
     Ok(Statement::Delivery {
-        which,
-        fate,
+        write,
+        outcome,
         replicas,
     })
 }
@@ -268,20 +232,18 @@ fn write_by_noun(input: &mut Input<'_>) -> ParseResult<WriteReference> {
     let client = if eat(input, &["the"]) {
         None
     } else {
-        {
-            let possessive = name_until(input, is_noun)?;
-            let owner = possessive
-                .value
-                .strip_suffix(['s', 'S'])
-                .and_then(|rest| rest.strip_suffix(['\'', '’']));
-            Some(Spanned {
-                value: owner.ok_or(EmptyError)?.to_owned(),
-                span: possessive.span,
-            })
-        }
+        let possessive = name_until(input, is_noun)?;
+        let owner = possessive
+            .value
+            .strip_suffix(['s', 'S'])
+            .and_then(|rest| rest.strip_suffix(['\'', '’']));
+        Some(Spanned {
+            value: owner.ok_or(EmptyError)?.to_owned(),
+            span: possessive.span,
+        })
     };
     let kind: WriteKind = longest_keyword(input, WRITE_NOUNS.iter().copied())?;
-    let which = if eat(input, &["of"]) || starts_with_assignment(input.input) {
+    let reference = if eat(input, &["of"]) || starts_with_assignment(input.input) {
         write_by_key(input)?
     } else {
         WriteReference::default()
@@ -289,7 +251,7 @@ fn write_by_noun(input: &mut Input<'_>) -> ParseResult<WriteReference> {
     Ok(WriteReference {
         client,
         kind,
-        ..which
+        ..reference
     })
 }
 
@@ -304,6 +266,7 @@ fn write_by_key(input: &mut Input<'_>) -> ParseResult<WriteReference> {
     })
 }
 
+/// "the 2nd ack from Lima to Oslo is lost".
 pub(super) fn message(input: &mut Input<'_>) -> ParseResult<Statement> {
     expect_keyword(input, &["the"])?;
     let nth = |token: &Token<'_>| {
@@ -320,16 +283,23 @@ pub(super) fn message(input: &mut Input<'_>) -> ParseResult<Statement> {
     let kind = longest_keyword(input, MessageKind::NAMED.map(|(name, kind)| ([name], kind)))?;
     let ((), from, (), to) = (keyword(FROM), name, keyword(&["to"]), name).parse_next(input)?;
     fillers(input);
-    let fate = longest_keyword(input, [(ARRIVES, Fate::Arrives), (IS_LOST, Fate::Lost)])?;
+    let outcome = longest_keyword(
+        input,
+        [
+            (ARRIVES, DeliveryOutcome::Arrives),
+            (IS_LOST, DeliveryOutcome::Lost),
+        ],
+    )?;
     Ok(Statement::Message {
         number,
         kind,
         from,
         to,
-        fate,
+        outcome,
     })
 }
 
+/// "Oslo, Lima", "only Oslo" or "nobody".
 pub(super) fn recipients(input: &mut Input<'_>) -> ParseResult<IdentList> {
     let only = |input: &mut Input<'_>| {
         token(input, Expected::Name, |token| {

@@ -1,4 +1,6 @@
 //! The grammar of a line. `docs/reference/text-form.md` has an example of each rule.
+//!
+//! A line is either prose (a keyword such as `say`, and then free text), or tokens that one of the rules must consume.
 
 mod events;
 mod operations;
@@ -14,7 +16,7 @@ use winnow::error::EmptyError;
 
 use super::combinators::{
     Expected, Input, ParseResult, ParseState, fail, keyword_length, longest_keyword, lookahead,
-    spanned, starts_with_keyword,
+    spanned, starts_with_any, starts_with_keyword,
 };
 use super::keywords::*;
 use super::lexer::{self, Kind, Line, Token};
@@ -44,18 +46,19 @@ pub(crate) fn parse_line(line: Line<'_>) -> ParsedLine {
         terminated(events::delivery, end).parse_next(input)
     })
     .is_some();
-    if !is_delivery && let Ok(statement) = longest_keyword(&mut input, PROSE_RULES) {
+    if !is_delivery && let Ok(rule) = longest_keyword(&mut input, PROSE_RULES) {
         let text = text_after(line, tokens[0].span);
         let span = tokens[0].span.to(text.span);
         return ParsedLine {
             prose: Some(text.span),
-            statement: statement(text).map(|value| Some(Spanned { value, span })),
+            statement: rule(text).map(|value| Some(Spanned { value, span })),
             keywords: vec![tokens[0].span],
             comment: None,
-            next: Vec::new(),
+            expected_next: Vec::new(),
         };
     }
     let comment = tokens.pop_if(|token| token.kind == Kind::Comment);
+    // What the prose rules expected is kept only for an empty line, where completion offers their keywords.
     if !tokens.is_empty() {
         state.take();
     }
@@ -66,10 +69,11 @@ pub(crate) fn parse_line(line: Line<'_>) -> ParsedLine {
     let mut state = state.take();
     state.keywords.sort_by_key(|span| span.start);
     state.keywords.dedup();
-    let meanwhile =
+    // Words such as "meanwhile" get an error of their own if they begin the line, or if the line fails.
+    let meanwhile_index =
         (0..tokens.len()).find(|index| starts_with_keyword(&tokens[*index..], MEANWHILE));
     ParsedLine {
-        statement: match (parsed, meanwhile) {
+        statement: match (parsed, meanwhile_index) {
             _ if tokens.is_empty() => Ok(None),
             (_, Some(index @ 0)) | (Err(EmptyError), Some(index)) => Err(tokens[index].span.error(
                 "each line follows the one before it. For two writes that know nothing of each other, end the first with “reaching nobody”",
@@ -77,7 +81,7 @@ pub(crate) fn parse_line(line: Line<'_>) -> ParsedLine {
             (Ok(statement), _) => Ok(Some(statement)),
             (Err(EmptyError), None) => Err(state.error(&tokens)),
         },
-        next: if state.tokens_left == 0 {
+        expected_next: if state.tokens_left == 0 {
             state.expected
         } else {
             Vec::new()
@@ -91,7 +95,7 @@ pub(crate) fn parse_line(line: Line<'_>) -> ParsedLine {
 /// The tokens of a line without leading list markers and filler words such as "then".
 fn significant_tokens(line: Line<'_>) -> Vec<Token<'_>> {
     // If a verb or "=" comes next, the apparent marker or filler is the subject of the line, and must stay.
-    let is_subject = |rest: &[Token<'_>]| {
+    let was_subject = |rest: &[Token<'_>]| {
         let is_verb = terms::is_reserved(rest) || starts_with_keyword(rest, &SETS[..1]);
         rest.first()
             .is_none_or(|token| token.kind == Kind::Punctuation('='))
@@ -99,7 +103,7 @@ fn significant_tokens(line: Line<'_>) -> Vec<Token<'_>> {
                 && !starts_with_keyword(rest, FILLERS)
                 && lookahead(rest, setup::settings).is_none()
     };
-    let marker_length = lexer::list_marker(line.text, line.letter).len();
+    let marker_length = lexer::list_marker(line.text, line.list_letter).len();
     let mut tokens = lexer::tokens(Line {
         text: &line.text[marker_length..],
         span: Span {
@@ -108,18 +112,14 @@ fn significant_tokens(line: Line<'_>) -> Vec<Token<'_>> {
         },
         ..line
     });
-    if marker_length > 0 && is_subject(&tokens) {
+    if marker_length > 0 && was_subject(&tokens) {
         tokens = lexer::tokens(line);
     }
     loop {
-        let is_comma = |index: usize| {
-            tokens
-                .get(index)
-                .is_some_and(|token| token.kind == Kind::Punctuation(','))
-        };
+        let is_comma = |index: usize| starts_with_comma(&tokens[index..]);
         let ordinal = keyword_length(&tokens, ORDINALS).filter(|length| is_comma(*length));
         match keyword_length(&tokens, FILLERS).or(ordinal) {
-            Some(length) if !is_subject(&tokens[length..]) => {
+            Some(length) if !was_subject(&tokens[length..]) => {
                 tokens.drain(..length + usize::from(is_comma(length)));
             }
             _ => return tokens,
@@ -127,6 +127,11 @@ fn significant_tokens(line: Line<'_>) -> Vec<Token<'_>> {
     }
 }
 
+fn starts_with_comma(tokens: &[Token<'_>]) -> bool {
+    matches!(tokens, [first, ..] if first.kind == Kind::Punctuation(','))
+}
+
+/// The rest of a line after its keyword, without surrounding spaces and quotation marks.
 fn text_after(line: Line<'_>, keyword: Span) -> Spanned<String> {
     let rest = line.text[keyword.end - line.span.start..].trim_start_matches(lexer::is_space);
     let start = line.span.end - rest.len();
@@ -168,7 +173,7 @@ type Rule = fn(&mut Input<'_>) -> ParseResult<Statement>;
 
 /// The rules for lines that begin with a keyword.
 const KEYWORD_RULES: [Rule; 9] = [
-    events::link,
+    events::cut_or_heal,
     events::wait,
     setup::system,
     setup::settings,
@@ -214,11 +219,7 @@ fn statement(input: &mut Input<'_>) -> ParseResult<Statement> {
         tokens,
         &["expect", "start", "cut", "partition", "heal", "wait"],
     );
-    let has_verb = (0..tokens.len()).any(|index| {
-        VERBS
-            .iter()
-            .any(|verb| starts_with_keyword(&tokens[index..], verb))
-    });
+    let has_verb = (0..tokens.len()).any(|index| starts_with_any(&tokens[index..], VERBS));
     let found = if is_command {
         first_match(&DELIVERY_RULES)
     } else {
@@ -236,13 +237,9 @@ fn statement(input: &mut Input<'_>) -> ParseResult<Statement> {
 /// Matches the end of the line, which filler words may precede.
 fn end(input: &mut Input<'_>) -> ParseResult<()> {
     let before = input.input;
-    let after_comma = usize::from(
-        before
-            .first()
-            .is_some_and(|token| token.kind == Kind::Punctuation(',')),
-    );
-    let rest = terms::after_fillers(&before[after_comma..]);
-    if before.is_empty() || rest.is_empty() && before.len() > after_comma {
+    let comma_length = usize::from(starts_with_comma(before));
+    let rest = terms::after_fillers(&before[comma_length..]);
+    if before.is_empty() || rest.is_empty() && before.len() > comma_length {
         input.input = rest;
         Ok(())
     } else {

@@ -1,4 +1,4 @@
-//! The rules for a client's reads and writes, and for the replies that it gets.
+//! The grammar rules for a client's reads and writes, and for the replies that it gets.
 
 use serde_json::Value as Json;
 use winnow::Parser;
@@ -15,30 +15,30 @@ use crate::parse::combinators::{
 };
 use crate::parse::keywords::*;
 use crate::parse::{
-    ClientAction, Gets, Ident, IdentList, Level, Operation, Reply, Spanned, Statement,
+    ClientAction, ExpectedReply, Ident, IdentList, Level, Operation, Reply, Spanned, Statement,
 };
 
+/// "Alice writes x = 1 reaching Oslo", "Bob reads x from Pune gets 0", or only the reply: "Bob gets 0".
 pub(super) fn operation(input: &mut Input<'_>) -> ParseResult<Statement> {
-    if starts_with_keyword(
-        input.input,
-        &["the write", "the delete", "the add", "the remove"],
-    ) {
+    // These refer to an earlier write. They are not a client "the" and its verb.
+    const WRITE_REFERENCES: Keyword = &["the write", "the delete", "the add", "the remove"];
+    if starts_with_keyword(input.input, WRITE_REFERENCES) {
         return Err(EmptyError);
     }
     let client = name(input)?;
-    // "no read repair" has no client.
-    if lookahead(input.input, super::setup::settings).is_some_and(|_| input.len() == 2) {
+    // In "no read repair", the last two words are a setting, and "no" is not a client.
+    if input.len() == 2 && lookahead(input.input, super::setup::settings).is_some() {
         return Err(EmptyError);
     }
     fillers(input);
-    if let Some(gets) = opt(result).parse_next(input)? {
-        return Ok(Statement::Gets(client, gets));
+    if let Some(expected_reply) = opt(reply_clause).parse_next(input)? {
+        return Ok(Statement::Gets(client, expected_reply));
     }
     let asks = preceded(
         keyword(ASKS),
         (names, opt(preceded(keyword(&["for"]), keys))),
     );
-    let new = |action| Operation {
+    let without_clauses = |action| Operation {
         client: client.clone(),
         action,
         action_span: client.span,
@@ -48,64 +48,52 @@ pub(super) fn operation(input: &mut Input<'_>) -> ParseResult<Statement> {
         reaching: None,
         id: None,
         after: None,
-        gets: None,
+        expected_reply: None,
     };
     let Spanned {
         value: mut operation,
         span,
     } = spanned(alt((
-        change.map(new),
-        read.map(|(keys, gets)| Operation {
-            gets,
-            ..new(ClientAction::Read(keys))
+        change.map(without_clauses),
+        read.map(|(keys, expected_reply)| Operation {
+            expected_reply,
+            ..without_clauses(ClientAction::Read(keys))
         }),
         asks.map(|(from, keys)| Operation {
             read_from: Some(from),
-            ..new(ClientAction::Read(keys.unwrap_or_default()))
+            ..without_clauses(ClientAction::Read(keys.unwrap_or_default()))
         }),
     )))
     .parse_next(input)?;
     operation.action_span = span;
-    let is_read = matches!(operation.action, ClientAction::Read(_));
-    // The clauses may come in any order, each at most once.
-    while !is_read && clause(input, &mut operation.reaching, to_replica_list)
-        || clause(input, &mut operation.via, |input| {
-            preceded(keyword(VIA), name).parse_next(input)
-        })
-        || is_read
-            && clause(input, &mut operation.read_from, |input| {
-                preceded(keyword(FROM), names).parse_next(input)
-            })
-        || !is_read
-            && clause(input, &mut operation.reaching, |input| {
-                preceded(keyword(REACHING), recipients).parse_next(input)
-            })
-        || !is_read
-            && clause(input, &mut operation.id, |input| {
-                preceded(keyword(WITH_ID), key).parse_next(input)
-            })
-        || clause(
-            input,
-            &mut operation.level,
-            if is_read {
-                level::<true>
-            } else {
-                level::<false>
-            },
-        )
-        || clause(input, &mut operation.after, |input| {
-            preceded(keyword(AFTER), name).parse_next(input)
-        })
-        || clause(input, &mut operation.gets, result)
-    {}
+    while next_clause(input, &mut operation) {}
     Ok(Statement::Operation(Box::new(operation)))
 }
 
-/// Parses an optional clause into `slot`, unless that is filled already. Returns whether it has parsed one.
+/// Parses one more clause of an operation, and returns whether there was one. They may come in any order, each at most once.
+fn next_clause(input: &mut Input<'_>, operation: &mut Operation) -> bool {
+    let is_read = matches!(operation.action, ClientAction::Read(_));
+    let level = if is_read {
+        level::<true>
+    } else {
+        level::<false>
+    };
+    !is_read && clause(input, &mut operation.reaching, None, to_replica_list)
+        || clause(input, &mut operation.via, Some(VIA), name)
+        || is_read && clause(input, &mut operation.read_from, Some(FROM), names)
+        || !is_read && clause(input, &mut operation.reaching, Some(REACHING), recipients)
+        || !is_read && clause(input, &mut operation.id, Some(WITH_ID), key)
+        || clause(input, &mut operation.level, None, level)
+        || clause(input, &mut operation.after, Some(AFTER), name)
+        || clause(input, &mut operation.expected_reply, None, reply_clause)
+}
+
+/// Parses an optional clause, `prefix` and then `body`, into `slot` unless that is filled. Returns whether it has parsed one.
 fn clause<'a, T>(
     input: &mut Input<'a>,
     slot: &mut Option<T>,
-    parser: fn(&mut Input<'a>) -> ParseResult<T>,
+    prefix: Option<Keyword>,
+    body: fn(&mut Input<'a>) -> ParseResult<T>,
 ) -> bool {
     if slot.is_some() {
         return false;
@@ -114,7 +102,10 @@ fn clause<'a, T>(
         fillers(input);
         opt(comma).parse_next(input)?;
         fillers(input);
-        parser(input)
+        if let Some(prefix) = prefix {
+            expect_keyword(input, prefix)?;
+        }
+        body(input)
     };
     *slot = opt(parser).parse_next(input).ok().flatten();
     slot.is_some()
@@ -128,21 +119,22 @@ fn level<const IS_READ: bool>(input: &mut Input<'_>) -> ParseResult<Spanned<Leve
         if let Some((pointer, size)) = compact
             && eat(input, &["with"])
         {
+            // Skips the word "w2". Its pointer ends with its letter.
             key(input)?;
             return Ok(Level {
                 field: &pointer[pointer.len() - 1..],
                 size: size.into(),
             });
         }
-        let [own, other] = if IS_READ {
+        let [fitting, (other_keyword, other_field)] = if IS_READ {
             [(WITH_R, "r"), (WITH_W, "w")]
         } else {
             [(WITH_W, "w"), (WITH_R, "r")]
         };
-        let field = if eat(input, other.0) {
-            other.1
+        let field = if eat(input, other_keyword) {
+            other_field
         } else {
-            longest_keyword(input, [own])?
+            longest_keyword(input, [fitting])?
         };
         opt(punctuation('=')).parse_next(input)?;
         let size = match longest_keyword(input, QUORUMS.iter().copied()) {
@@ -164,19 +156,23 @@ fn to_replica_list(input: &mut Input<'_>) -> ParseResult<IdentList> {
 }
 
 /// "reads x, y", or with the result: "reads x = 0, y = 1".
-fn read(input: &mut Input<'_>) -> ParseResult<(Vec<Ident>, Option<Gets>)> {
+fn read(input: &mut Input<'_>) -> ParseResult<(Vec<Ident>, Option<ExpectedReply>)> {
     expect_keyword(input, READS)?;
     if !starts_with_assignment(input.input) {
         return Ok((keys(input)?, None));
     }
-    let gets = gets(input)?;
-    Ok((gets.keys.iter().flatten().cloned().collect(), Some(gets)))
+    let expected_reply = reply_body(input)?;
+    Ok((
+        expected_reply.keys.iter().flatten().cloned().collect(),
+        Some(expected_reply),
+    ))
 }
 
 fn keys(input: &mut Input<'_>) -> ParseResult<Vec<Ident>> {
     list_of(key, input)
 }
 
+/// "writes x = 1", "sets x to 1", "adds 5 to x", "removes tea from cart", "deletes x" or "increments x".
 fn change(input: &mut Input<'_>) -> ParseResult<ClientAction> {
     let to = || keyword(&["to", "into"]);
     let write = |(key, value)| ClientAction::Change {
@@ -223,38 +219,38 @@ fn change(input: &mut Input<'_>) -> ParseResult<ClientAction> {
 fn increment(input: &mut Input<'_>) -> ParseResult<ClientAction> {
     let sign = longest_keyword(input, [(INCREMENTS, 1), (DECREMENTS, -1)])?;
     let key = key(input)?;
-    let by = if eat(input, &["by"]) {
+    let amount = if eat(input, &["by"]) {
         number(input)?
     } else {
         1
     };
-    let by = i64::try_from(by).unwrap_or(i64::MAX);
+    let amount = i64::try_from(amount).unwrap_or(i64::MAX);
     Ok(ClientAction::Change {
         field: "add",
         key,
-        value: (sign * by).into(),
+        value: (sign * amount).into(),
     })
 }
 
 /// "gets 0", "times out", "is refused".
-fn result(input: &mut Input<'_>) -> ParseResult<Gets> {
-    for (word, reply) in [
+fn reply_clause(input: &mut Input<'_>) -> ParseResult<ExpectedReply> {
+    for (verb, reply) in [
         (TIMES_OUT, Reply::NoAnswer),
         (&["is refused"], Reply::Refused),
     ] {
-        if starts_with_keyword(input.input, word) {
-            let reply = spanned(keyword(word).value(reply)).parse_next(input)?;
-            return Ok(Gets {
+        if starts_with_keyword(input.input, verb) {
+            let reply = spanned(keyword(verb).value(reply)).parse_next(input)?;
+            return Ok(ExpectedReply {
                 reply,
                 keys: Vec::new(),
             });
         }
     }
-    preceded(keyword(GETS), gets).parse_next(input)
+    preceded(keyword(GETS), reply_body).parse_next(input)
 }
 
 /// "done", "0, 1", or "x = 0, y = 1".
-pub(super) fn gets(input: &mut Input<'_>) -> ParseResult<Gets> {
+pub(super) fn reply_body(input: &mut Input<'_>) -> ParseResult<ExpectedReply> {
     let mut keys = Vec::new();
     let reply = spanned(|input: &mut Input<'_>| {
         let named = [
@@ -272,7 +268,7 @@ pub(super) fn gets(input: &mut Input<'_>) -> ParseResult<Gets> {
         Ok(Reply::Values(values))
     });
     let reply: Spanned<Reply> = { reply }.parse_next(input)?;
-    Ok(Gets { reply, keys })
+    Ok(ExpectedReply { reply, keys })
 }
 
 fn keyed_value(input: &mut Input<'_>) -> ParseResult<(Option<Ident>, Json)> {

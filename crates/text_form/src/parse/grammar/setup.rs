@@ -1,4 +1,4 @@
-//! The rules for declarations, which apply to the whole figure: its system, settings, initial values and verdicts.
+//! The grammar rules for declarations, which apply to the whole figure: its system, settings, initial values and verdicts.
 
 use replication::promise::Promise;
 use winnow::Parser;
@@ -7,12 +7,12 @@ use winnow::error::EmptyError;
 
 use super::terms::{comma, key, name, name_until, names, number, value};
 use crate::parse::combinators::{
-    Expected, Input, ParseResult, eat, expect_keyword, fail, keyword, keyword_length,
-    longest_keyword, lookahead, punctuation, spanned, starts_with_keyword, token,
+    Expected, Input, ParseResult, consume_as_keyword, eat, expect_keyword, fail, keyword,
+    keyword_length, longest_keyword, lookahead, punctuation, spanned, starts_with_keyword, token,
 };
 use crate::parse::keywords::*;
 use crate::parse::lexer::{Kind, Token};
-use crate::parse::{Ident, Setting, Spanned, Statement, System, Verdict};
+use crate::parse::{Ident, Setting, Spanned, Statement, System, SystemLine, Verdict};
 
 pub(super) fn version(input: &mut Input<'_>) -> ParseResult<Statement> {
     preceded(keyword(&["version"]), spanned(number))
@@ -20,13 +20,12 @@ pub(super) fn version(input: &mut Input<'_>) -> ParseResult<Statement> {
         .parse_next(input)
 }
 
+/// "leader Oslo followers Lima, Pune  sync", or "leaderless 3 copies  w 2": the kind of system, its replicas and settings.
 pub(super) fn system(input: &mut Input<'_>) -> ParseResult<Statement> {
     // "raft A, B, C" names the system by its setting.
+    let only_settings = |input: &mut Input<'_>| (settings, super::end).parse_next(input);
     let raft = if starts_with_keyword(input.input, &["raft"])
-        && lookahead(input.input, |input| {
-            (settings, super::end).parse_next(input)
-        })
-        .is_none()
+        && lookahead(input.input, only_settings).is_none()
     {
         Some(spanned(setting).parse_next(input)?)
     } else {
@@ -36,11 +35,11 @@ pub(super) fn system(input: &mut Input<'_>) -> ParseResult<Statement> {
         Some(_) => System::OneLeader,
         None => longest_keyword(input, SYSTEMS.iter().copied())?,
     };
-    // In "leaderless N = 3", the setting also says how many there are.
-    let by_n = lookahead(input.input, |input| {
-        preceded((keyword(&["n"]), opt(punctuation('='))), counted).parse_next(input)
+    // In "leaderless N = 3", the setting also gives the number of replicas.
+    let count_from_n = lookahead(input.input, |input| {
+        preceded((keyword(&["n"]), opt(punctuation('='))), replica_count).parse_next(input)
     });
-    let replicas = match by_n {
+    let replicas = match count_from_n {
         Some(count) => Spanned {
             span: count.span,
             value: vec![count],
@@ -60,11 +59,11 @@ pub(super) fn system(input: &mut Input<'_>) -> ParseResult<Statement> {
     let mut settings: Vec<_> =
         repeat(0.., preceded(opt(setting_separator), spanned(setting))).parse_next(input)?;
     settings.splice(..0, raft);
-    Ok(Statement::System {
+    Ok(Statement::System(SystemLine {
         system,
         replicas,
         settings,
-    })
+    }))
 }
 
 /// "followers Lima, Pune", or "with 2 followers".
@@ -73,7 +72,7 @@ fn followers(input: &mut Input<'_>) -> ParseResult<Vec<Ident>> {
     if is_setting::<false>(input.input) {
         return Err(EmptyError);
     }
-    let counted = terminated(counted, keyword(FOLLOWERS)).map(|count| vec![count]);
+    let counted = terminated(replica_count, keyword(FOLLOWERS)).map(|count| vec![count]);
     alt((
         preceded(keyword(FOLLOWERS), replica_names::<false>),
         counted,
@@ -81,14 +80,15 @@ fn followers(input: &mut Input<'_>) -> ParseResult<Vec<Ident>> {
     .parse_next(input)
 }
 
-fn counted(input: &mut Input<'_>) -> ParseResult<Ident> {
+/// A number in place of names, as an identifier. Name resolution expands it.
+fn replica_count(input: &mut Input<'_>) -> ParseResult<Ident> {
     spanned(number.map(|count| count.to_string())).parse_next(input)
 }
 
-/// The names of replicas, or their number.
+/// The names of replicas, or their number. `HAS_QUORUMS` says whether the system has the settings W and R.
 fn replica_names<const HAS_QUORUMS: bool>(input: &mut Input<'_>) -> ParseResult<Vec<Ident>> {
     let counted = terminated(
-        counted,
+        replica_count,
         opt(keyword(&["copies", "copy", "replicas", "nodes", "servers"])),
     );
     // After a comma, "R1" and "Repair" are names, and "r 1" a setting.
@@ -99,16 +99,18 @@ fn replica_names<const HAS_QUORUMS: bool>(input: &mut Input<'_>) -> ParseResult<
         {
             fail(input, Expected::Name)
         } else {
-            // In "leader Node 1 followers …", but not in "leader L, Follower 1".
+            // "followers" ends a name, as in "leader Node 1 followers …", but it may begin one: "leader L, Follower 1".
             name_until(input, |rest| {
                 is_setting::<HAS_QUORUMS>(rest) || starts_with_keyword(rest, FOLLOWERS)
             })
         }
     };
-    let separator = |input: &mut Input<'_>| match eat(input, &["->", "→"]) || comma(input).is_ok()
-    {
-        true if !starts_with_keyword(input.input, &["followers", "backups"]) => Ok(()),
-        _ => Err(EmptyError),
+    let separator = |input: &mut Input<'_>| {
+        let has_separator = eat(input, &["->", "→"]) || comma(input).is_ok();
+        let ends_list = starts_with_keyword(input.input, &["followers", "backups"]);
+        (has_separator && !ends_list)
+            .then_some(())
+            .ok_or(EmptyError)
     };
     alt((
         counted.map(|count| vec![count]),
@@ -129,24 +131,18 @@ pub(super) fn settings(input: &mut Input<'_>) -> ParseResult<Statement> {
 
 fn setting(input: &mut Input<'_>) -> ParseResult<Setting> {
     let switch = |input: &mut Input<'_>| {
-        longest_keyword(
-            input,
-            SWITCHES
-                .iter()
-                .map(|switch| (switch.spellings, Setting::Switch(switch))),
-        )
+        let switches = SWITCHES.iter().map(|switch| (switch.spellings, switch));
+        longest_keyword(input, switches).map(Setting::Switch)
     };
-    let counted = (
-        |input: &mut Input<'_>| longest_keyword(input, NUMBERS.iter().copied()),
+    let numeric = (
+        |input: &mut Input<'_>| longest_keyword(input, NUMERIC_SETTINGS.iter().copied()),
         preceded(opt(punctuation('=')), number),
     );
-    let counted = alt((counted, |input: &mut Input<'_>| {
-        token(input, Expected::End, compact_quorum)
-    }));
+    let compact = |input: &mut Input<'_>| token(input, Expected::End, compact_quorum);
     alt((
         switch,
         named_quorum,
-        counted.map(|(pointer, number): (&str, u64)| {
+        alt((numeric, compact)).map(|(pointer, number): (&str, u64)| {
             Setting::Field(pointer.to_owned(), number.into())
         }),
         preceded(keyword(WAITING_FOR), replica_names::<false>).map(Setting::WaitingFor),
@@ -157,21 +153,21 @@ fn setting(input: &mut Input<'_>) -> ParseResult<Setting> {
 
 /// "w majority", or "r = all".
 fn named_quorum(input: &mut Input<'_>) -> ParseResult<Setting> {
-    let pointer = longest_keyword(input, NUMBERS[..2].iter().copied())?;
+    let pointer = longest_keyword(input, QUORUM_SETTINGS.iter().copied())?;
     opt(punctuation('=')).parse_next(input)?;
     let name = longest_keyword(input, QUORUMS.iter().copied())?;
     Ok(Setting::Field(pointer.to_owned(), name.into()))
 }
 
-/// "w2", written as one word.
+/// The JSON pointer and the number of a setting that is written as one word: "w2".
 pub(super) fn compact_quorum(token: &Token<'_>) -> Option<(&'static str, u64)> {
-    let (letter, number) = token
-        .text
-        .split_at_checked(1)
-        .filter(|_| token.kind == Kind::Word)?;
-    let (_, pointer) = NUMBERS[..2]
+    if token.kind != Kind::Word {
+        return None;
+    }
+    let (letter, number) = token.text.split_at_checked(1)?;
+    let (_, pointer) = QUORUM_SETTINGS
         .iter()
-        .find(|(word, _)| letter.eq_ignore_ascii_case(word[0]))?;
+        .find(|(keyword, _)| letter.eq_ignore_ascii_case(canonical(keyword)))?;
     Some((pointer, number.parse().ok()?))
 }
 
@@ -180,12 +176,13 @@ fn preset(input: &mut Input<'_>) -> ParseResult<Ident> {
     key(input)
 }
 
-/// In a system without W and R, "W majority" is a replica and the setting `majority`.
+/// Whether a setting comes next. In a system without W and R, "W majority" is a replica and the setting `majority`.
 fn is_setting<const HAS_QUORUMS: bool>(tokens: &[Token<'_>]) -> bool {
     lookahead(tokens, setting).is_some()
         && (HAS_QUORUMS || lookahead(tokens, named_quorum).is_none())
 }
 
+/// "start x = 0, y = 1".
 pub(super) fn start(input: &mut Input<'_>) -> ParseResult<Statement> {
     let values = repeat(
         1..,
@@ -195,12 +192,12 @@ pub(super) fn start(input: &mut Input<'_>) -> ParseResult<Statement> {
         ),
     );
     // A key may be called "with".
-    let word = if super::terms::starts_with_assignment(input.get(1..).unwrap_or_default()) {
+    let spellings = if super::terms::starts_with_assignment(input.get(1..).unwrap_or_default()) {
         &START[..2]
     } else {
         START
     };
-    preceded(keyword(word), values)
+    preceded(keyword(spellings), values)
         .map(Statement::Start)
         .parse_next(input)
 }
@@ -262,24 +259,20 @@ pub(super) fn expect(input: &mut Input<'_>) -> ParseResult<Statement> {
     expect_keyword(input, &["expect"])?;
     let mut verdicts = Vec::new();
     loop {
-        let before = verdict(input);
+        let leading_verdict = verdict(input);
         let promises: Vec<_> = separated(1.., spanned(promise), comma).parse_next(input)?;
-        let is_broken = match before {
+        let is_broken = match leading_verdict {
             Some(is_broken) => is_broken,
             None if eat(input, &["is", "are", "to be"]) => verdict(input).ok_or(EmptyError)?,
             None => verdict(input).unwrap_or(false),
         };
-        verdicts.extend(promises.into_iter().map(
-            |Spanned {
-                 value: promise,
-                 span,
-             }| {
-                Spanned {
-                    value: Verdict { promise, is_broken },
-                    span,
-                }
-            },
-        ));
+        for Spanned { value, span } in promises {
+            let value = Verdict {
+                promise: value,
+                is_broken,
+            };
+            verdicts.push(Spanned { value, span });
+        }
         if !eat(input, &["but"]) && comma(input).is_err() {
             return Ok(Statement::Expect(verdicts));
         }
@@ -306,12 +299,6 @@ fn promise(input: &mut Input<'_>) -> ParseResult<Promise> {
     let Some((length, promise)) = matches.max_by_key(|(length, _)| *length) else {
         return fail(input, Expected::Promise);
     };
-    let (taken, rest) = input.input.split_at(length);
-    input
-        .state
-        .borrow_mut()
-        .keywords
-        .extend(taken.iter().map(|token| token.span));
-    input.input = rest;
+    consume_as_keyword(input, length);
     Ok(promise)
 }

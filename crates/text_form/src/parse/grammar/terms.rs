@@ -1,4 +1,4 @@
-//! Names, keys, values, and lists of them.
+//! The grammar rules for names, keys, values, formulas, and lists of them.
 
 use serde_json::{Value as Json, json};
 use winnow::Parser;
@@ -8,10 +8,10 @@ use winnow::error::EmptyError;
 use crate::diagnostic::Span;
 use crate::parse::combinators::{
     Expected, Input, ParseResult, fail, keyword_length, lookahead, punctuation, spanned,
-    starts_with_keyword, token,
+    starts_with_any, starts_with_keyword, token,
 };
 use crate::parse::keywords::*;
-use crate::parse::lexer::{self, Kind, Line, Token};
+use crate::parse::lexer::{self, Kind, Line, Token, is_digit};
 use crate::parse::{Ident, IdentList, Reply, Spanned};
 
 /// The most words of a name without quotation marks.
@@ -20,7 +20,11 @@ const NAME_WORDS_MAX: usize = 4;
 const TIMES: &[char] = &['*', '×'];
 const PLUS: &[char] = &['+'];
 const MINUS: &[char] = &['-', '−', '–'];
+/// The terms that a formula may have, in order: the JSON field, the operator, and the factor for the number after it.
+const TERMS: [(&str, &[char], i64); 3] =
+    [("times", TIMES, 1), ("plus", PLUS, 1), ("plus", MINUS, -1)];
 
+/// The tokens after any filler words, such as "then" and "first".
 pub(super) fn after_fillers<'a>(mut tokens: &'a [Token<'a>]) -> &'a [Token<'a>] {
     while let Some(length) =
         keyword_length(tokens, FILLERS).or(keyword_length(tokens, &ORDINALS[..1]))
@@ -30,6 +34,7 @@ pub(super) fn after_fillers<'a>(mut tokens: &'a [Token<'a>]) -> &'a [Token<'a>] 
     tokens
 }
 
+/// Skips filler words.
 pub(super) fn fillers(input: &mut Input<'_>) {
     input.input = after_fillers(input.input);
 }
@@ -52,30 +57,25 @@ pub(super) fn name(input: &mut Input<'_>) -> ParseResult<Ident> {
     name_until(input, |_| false)
 }
 
-/// A name in quotation marks, or all words up to the next keyword.
+/// A name in quotation marks, or all words up to the next keyword or to where `is_terminator` holds.
 pub(super) fn name_until(
     input: &mut Input<'_>,
     is_terminator: fn(&[Token<'_>]) -> bool,
 ) -> ParseResult<Ident> {
     let tokens = input.input;
-    let is_part = |index: &usize| {
+    let is_name_word = |index: &usize| {
         let rest = &tokens[*index..];
         // "Dr No" and "Node First" are names.
         let is_capitalized = rest[0].text.starts_with(char::is_uppercase)
             && rest[0].text.contains(char::is_lowercase);
-        let continues = || {
-            !is_terminator(rest)
-                && (is_capitalized
-                    || !AFTER_NAME
-                        .iter()
-                        .any(|word| starts_with_keyword(rest, word)))
-        };
-        rest[0].kind == Kind::Word && !is_reserved(rest) && (*index == 0 || continues())
+        let ends_name =
+            || is_terminator(rest) || !is_capitalized && starts_with_any(rest, AFTER_NAME);
+        rest[0].kind == Kind::Word && !is_reserved(rest) && (*index == 0 || !ends_name())
     };
     let length = match tokens.first() {
         Some(token) if token.kind == Kind::Quoted => 1,
         _ => (0..tokens.len().min(NAME_WORDS_MAX))
-            .take_while(is_part)
+            .take_while(is_name_word)
             .count(),
     };
     if length == 0 {
@@ -93,11 +93,9 @@ pub(super) fn name_until(
     })
 }
 
+/// Whether a word comes next that no unquoted name can contain.
 pub(super) fn is_reserved(tokens: &[Token<'_>]) -> bool {
-    VERBS
-        .iter()
-        .chain(CONNECTIVES)
-        .any(|word| starts_with_keyword(tokens, word))
+    starts_with_any(tokens, VERBS) || starts_with_any(tokens, CONNECTIVES)
 }
 
 /// A list of at least one item. It ends at a comma after which the next clause of the line begins.
@@ -106,10 +104,8 @@ pub(super) fn list_of<'a, T>(
     input: &mut Input<'a>,
 ) -> ParseResult<Vec<T>> {
     let next_item = |input: &mut Input<'a>| {
-        let is_connective = CONNECTIVES
-            .iter()
-            .chain([&ONE_WAY])
-            .any(|word| starts_with_keyword(input.input, word));
+        let is_connective =
+            starts_with_any(input.input, CONNECTIVES) || starts_with_keyword(input.input, ONE_WAY);
         if is_connective || starts_with_keyword(after_fillers(input.input), GETS) {
             Err(EmptyError)
         } else {
@@ -135,6 +131,7 @@ pub(super) fn key(input: &mut Input<'_>) -> ParseResult<Ident> {
     })
 }
 
+/// A number, a string, "nothing", or a set in braces.
 pub(super) fn value(input: &mut Input<'_>) -> ParseResult<Json> {
     let items = separated(0.., key.map(|item| Json::String(item.value)), comma);
     let plain = |input: &mut Input<'_>| token(input, Expected::Value, plain_value);
@@ -146,18 +143,19 @@ pub(super) fn value(input: &mut Input<'_>) -> ParseResult<Json> {
 }
 
 /// A value, or a formula with the last value that the client read of a key: "x + 1", "x * 2 - 3", "x+1".
+/// A formula becomes an object with that key in `saw`, and its [`TERMS`].
 pub(super) fn expression(input: &mut Input<'_>) -> ParseResult<Json> {
-    let is_sign = |token: Option<&Token<'_>>, signs: &[char]| {
+    let is_operator = |token: Option<&Token<'_>>, operators: &[char]| {
         token.is_some_and(|token| {
-            token.kind == Kind::Word && token.text.strip_prefix(signs) == Some("")
+            token.kind == Kind::Word && token.text.strip_prefix(operators) == Some("")
         })
     };
-    if !is_sign(input.get(1), &[TIMES, PLUS, MINUS].concat()) {
+    if !is_operator(input.get(1), &[TIMES, PLUS, MINUS].concat()) {
         return unspaced_formula(input).map_or_else(|| value(input), Ok);
     }
     let mut formula = json!({ "saw": key(input)?.value });
-    for (field, signs, factor) in [("times", TIMES, 1), ("plus", PLUS, 1), ("plus", MINUS, -1)] {
-        if is_sign(input.first(), signs) && formula.get(field).is_none() {
+    for (field, operators, factor) in TERMS {
+        if is_operator(input.first(), operators) && formula.get(field).is_none() {
             input.input = &input.input[1..];
             let number = token(input, Expected::Number, |token| {
                 plain_value(token)?.as_i64()
@@ -170,23 +168,22 @@ pub(super) fn expression(input: &mut Input<'_>) -> ParseResult<Json> {
 
 /// A formula in which an operator touches a key or a number. If it has no space at all, it may also be a string.
 fn unspaced_formula(input: &mut Input<'_>) -> Option<Json> {
-    let signs = &[TIMES, PLUS, MINUS].concat()[..];
-    let (mut text, mut count) = (String::new(), 0);
+    let operators = &[TIMES, PLUS, MINUS].concat()[..];
+    let (mut text, mut token_count) = (String::new(), 0);
     for token in input.iter().take_while(|token| token.kind == Kind::Word) {
-        if count > 0 && !text.ends_with(signs) && !token.text.starts_with(signs) {
+        if token_count > 0 && !text.ends_with(operators) && !token.text.starts_with(operators) {
             break;
         }
         text += token.text;
-        count += 1;
+        token_count += 1;
     }
-    let (key, mut rest) = text.split_at(text.find(signs)?);
+    let (key, mut rest) = text.split_at(text.find(operators)?);
     let mut formula = json!({ "saw": key });
-    for (field, signs, factor) in [("times", TIMES, 1), ("plus", PLUS, 1), ("plus", MINUS, -1)] {
-        if let Some(term) = rest
-            .strip_prefix(signs)
-            .filter(|_| formula.get(field).is_none())
+    for (field, operators, factor) in TERMS {
+        if let Some(term) = rest.strip_prefix(operators)
+            && formula.get(field).is_none()
         {
-            rest = term.trim_start_matches(|character: char| character.is_ascii_digit());
+            rest = term.trim_start_matches(is_digit);
             let number: i64 = term[..term.len() - rest.len()].parse().ok()?;
             formula[field] = (number * factor).into();
         }
@@ -194,10 +191,10 @@ fn unspaced_formula(input: &mut Input<'_>) -> Option<Json> {
     if !rest.is_empty() || !key.starts_with(char::is_alphabetic) {
         return None;
     }
-    if count == 1 {
+    if token_count == 1 {
         formula["text"] = text.into();
     }
-    input.input = &input.input[count..];
+    input.input = &input.input[token_count..];
     Some(formula)
 }
 
@@ -213,7 +210,7 @@ fn plain_value(token: &Token<'_>) -> Option<Json> {
 
 pub(super) fn number(input: &mut Input<'_>) -> ParseResult<u64> {
     token(input, Expected::Number, |token| {
-        token.text.parse().ok().filter(|_| token.kind == Kind::Word)
+        (token.kind == Kind::Word).then(|| token.text.parse().ok())?
     })
 }
 
@@ -228,12 +225,20 @@ pub(crate) fn is_text(text: &str) -> bool {
         let is_plain =
             !is_reserved(input.input) && lookahead(input.input, expression) == Some(text.into());
         Ok(is_plain
-            && super::operations::gets(input)?.reply.value == Reply::Values(vec![text.into()]))
+            && super::operations::reply_body(input)?.reply.value
+                == Reply::Values(vec![text.into()]))
     });
     round_trips == Some(true)
 }
 
 fn parse_str<T>(text: &str, parser: impl FnOnce(&mut Input<'_>) -> ParseResult<T>) -> Option<T> {
-    let (span, letter) = (Span::default(), 'A');
-    lookahead(&lexer::tokens(Line { text, span, letter }), parser)
+    let (span, list_letter) = (Span::default(), 'A');
+    lookahead(
+        &lexer::tokens(Line {
+            text,
+            span,
+            list_letter,
+        }),
+        parser,
+    )
 }

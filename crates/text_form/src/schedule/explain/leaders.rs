@@ -1,11 +1,13 @@
 //! Why a replica does not take over, and why a leader or coordinator refuses or acknowledges a request.
+//!
+//! Each `why_` method returns `None` if the trace shows no cause. An `event` is an index into the events of the text.
 
 use replication::primitives::ids::{NodeId, Place};
 use replication::primitives::time::SimTime;
 use replication::scenario::{Ack, Promotion};
 use replication::trace::{DetailKind, Kind, MessageKind, Record};
 
-use super::{Cause, Obstacle};
+use crate::cause::{Cause, Obstacle};
 use crate::parse::System;
 use crate::schedule::SentMessage;
 use crate::schedule::verify::Verifier;
@@ -14,7 +16,7 @@ impl Verifier<'_> {
     /// Why a replica does not take over in an event.
     pub fn why_not_promoted(&self, candidate: NodeId, event: usize) -> Option<Cause> {
         let (start, end) = (self.schedule.starts[event], self.schedule.ends[event]);
-        if let Some(obstacle) = self.stopped(candidate, start) {
+        if let Some(obstacle) = self.outage_obstacle(candidate, start) {
             return Some(Cause::Blocked(None, vec![obstacle]));
         }
         if let Some(Kind::Promoted { .. } | Kind::LeaseRegained { .. }) =
@@ -40,28 +42,30 @@ impl Verifier<'_> {
                     && matches!(detail.kind, DetailKind::VoteRefused { node, candidate: other, .. } if (node, other) == (voter, candidate))
             });
             let link = [voter, candidate].map(Place::Node);
-            let last = self
-                .messages_during(event)
-                .rfind(|message| match message.id.kind {
-                    MessageKind::VoteRequest => [message.to, message.from] == link,
-                    MessageKind::Vote => [message.from, message.to] == link,
-                    _ => false,
-                });
+            let last_vote_message =
+                self.messages_during(event)
+                    .rfind(|message| match message.id.kind {
+                        MessageKind::VoteRequest => [message.to, message.from] == link,
+                        MessageKind::Vote => [message.from, message.to] == link,
+                        _ => false,
+                    });
             if refuses {
                 refusing.push(voter);
             } else {
-                obstacles.extend(last.and_then(|message| self.obstacle(message, end)));
+                obstacles.extend(last_vote_message.and_then(|message| self.obstacle(message, end)));
             }
         }
-        let spare = structure.replicas().count() - structure.majority();
-        if obstacles.len() > spare {
+        // The candidate can win without this many votes.
+        let spare_votes = structure.replicas().count() - structure.majority();
+        if obstacles.len() > spare_votes {
             Some(Cause::Blocked(None, obstacles))
         } else {
-            (obstacles.len() + refusing.len() > spare).then_some(Cause::VotesRefused(refusing))
+            (obstacles.len() + refusing.len() > spare_votes)
+                .then_some(Cause::VotesRefused(refusing))
         }
     }
 
-    /// Why another replica takes over in an event than its candidate.
+    /// Why `leader` takes over in an event, and not the candidate that the line names.
     pub fn why_other_leader(
         &self,
         candidate: NodeId,
@@ -72,9 +76,10 @@ impl Verifier<'_> {
             message.id.kind == MessageKind::Appoint
                 && [message.from, message.to] == [candidate, leader].map(Place::Node)
         });
-        appoints
-            .then_some(Cause::Appointed)
-            .or_else(|| self.why_not_promoted(candidate, event))
+        if appoints {
+            return Some(Cause::Appointed);
+        }
+        self.why_not_promoted(candidate, event)
     }
 
     fn messages_during(&self, event: usize) -> impl DoubleEndedIterator<Item = &SentMessage> {
@@ -84,15 +89,11 @@ impl Verifier<'_> {
 
     /// The members of the in-sync set at a moment, if it has ever changed.
     fn in_sync_set(&self, at: SimTime) -> Option<Vec<NodeId>> {
-        let members = self
-            .trace
-            .until(at)
-            .iter()
-            .rev()
-            .find_map(|record| match record.kind {
-                Kind::InSync { members, .. } => Some(members),
-                _ => None,
-            })?;
+        let mut records = self.trace.records_until(at).iter().rev();
+        let members = records.find_map(|record| match record.kind {
+            Kind::InSync { members, .. } => Some(members),
+            _ => None,
+        })?;
         let replicas = self.schedule.run.scenario().structure.replicas();
         Some(replicas.filter(|node| members & node.bit() != 0).collect())
     }
@@ -100,15 +101,11 @@ impl Verifier<'_> {
     /// The replicas that are down or paused, if the others are too few for an election.
     pub(super) fn absent_voters(&self, at: SimTime) -> Vec<NodeId> {
         let structure = &self.schedule.run.scenario().structure;
-        let mut stopped = Vec::from_iter(
-            structure
-                .replicas()
-                .filter(|node| self.trace.stop(*node, at).is_some()),
-        );
-        if structure.promotion != Promotion::Majority
-            || structure.replicas().count() - stopped.len() >= structure.majority()
-        {
-            stopped.clear();
+        let is_stopped = |node: &NodeId| self.trace.outage(*node, at).is_some();
+        let stopped = Vec::from_iter(structure.replicas().filter(is_stopped));
+        let has_majority = structure.replicas().count() - stopped.len() >= structure.majority();
+        if structure.promotion != Promotion::Majority || has_majority {
+            return Vec::new();
         }
         stopped
     }
@@ -137,7 +134,7 @@ impl Verifier<'_> {
             }
             (System::Leaderless, MessageKind::Refused) => {
                 let mut doubted = Vec::new();
-                for record in self.trace.until(*at) {
+                for record in self.trace.records_until(*at) {
                     match record.kind {
                         Kind::Doubted { node, of, gone } if node == server => {
                             doubted.retain(|other| *other != of);
@@ -156,13 +153,13 @@ impl Verifier<'_> {
 
     /// Why the write of an event was acknowledged.
     pub fn why_acknowledged(&self, event: usize) -> Option<Cause> {
-        let wanted = self.program.operation(event)?.op;
+        let operation_id = self.program.operation(event)?.op;
         self.trace.records.iter().find_map(|record| match record.kind {
-            Kind::Acknowledged { node, op, .. } if op == wanted => {
+            Kind::Acknowledged { node, op, .. } if op == operation_id => {
                 let replicas = self.schedule.run.scenario().structure.replicas();
                 let holders = replicas.filter(|replica| self.trace.reached_at(event, *replica).is_some_and(|at| at <= record.at));
-                let is_short = matches!(self.schedule.run.settings().ack, Ack::SemiSync { k, .. } if holders.count() <= k.into());
-                Some(if is_short && self.trace.leader_state(node, record.at, 0).fallen_back {
+                let has_too_few_copies = matches!(self.schedule.run.settings().ack, Ack::SemiSync { k, .. } if holders.count() <= k.into());
+                Some(if has_too_few_copies && self.trace.leader_state(node, record.at, 0).fallen_back {
                     Cause::FellBack(node)
                 } else {
                     Cause::Acknowledged(record.at)

@@ -1,4 +1,6 @@
 //! Why a message does not arrive, and why an operation gets no answer.
+//!
+//! Each `why_` method returns `None` if the trace shows no cause. A `write` is the index of its event in the text.
 
 use replication::primitives::ids::{NodeId, Place};
 use replication::primitives::time::SimTime;
@@ -6,7 +8,7 @@ use replication::protocol::write_wait::{LeaderState, awaited_followers};
 use replication::scenario::{self, LeaderReads, QuorumScope};
 use replication::trace::{Kind, MessageKind, Record};
 
-use super::{Cause, Obstacle, ObstacleKind, Quorum};
+use crate::cause::{Cause, Obstacle, ObstacleKind, Quorum};
 use crate::parse::System;
 use crate::resolve::Operation;
 use crate::schedule::SentMessage;
@@ -14,24 +16,26 @@ use crate::schedule::verify::Verifier;
 
 impl Verifier<'_> {
     /// What has kept a message from arriving by a moment. `None` if it has arrived.
-    pub fn obstacle(&self, message: &SentMessage, by: SimTime) -> Option<Obstacle> {
+    pub fn obstacle(&self, message: &SentMessage, deadline: SimTime) -> Option<Obstacle> {
         let SentMessage { from, to, .. } = *message;
+        // An earlier write on the same link that is still in flight.
         let is_ahead = |other: &SentMessage| {
             other.seq < message.seq
                 && other.replicated_write.is_some()
                 && other.replicated_write != message.replicated_write
                 && (other.from, other.to) == (from, to)
-                && other.arrives > Some(by)
+                && other.arrives > Some(deadline)
         };
+        // The record of its delivery or loss counts up to the deadline. If it never arrives, a later one counts too.
         let outcome = self.trace.delivery_record(message.seq);
-        let outcome = outcome.filter(|record| record.at <= by || message.arrives.is_none());
+        let outcome = outcome.filter(|record| record.at <= deadline || message.arrives.is_none());
         let kind = match outcome.map(|record| record.kind) {
             Some(Kind::Delivered) => return None,
             Some(Kind::Undelivered) => ObstacleKind::Down,
             Some(Kind::Lost { cut: true }) => ObstacleKind::Cut,
             Some(_) => ObstacleKind::Lost(message.id.kind),
             None if let Place::Node(node) = to
-                && let Some(kind) = self.trace.stop(node, by) =>
+                && let Some(kind) = self.trace.outage(node, deadline) =>
             {
                 kind
             }
@@ -47,20 +51,28 @@ impl Verifier<'_> {
     }
 
     /// The obstacle for all messages to a replica that is down or paused.
-    pub(super) fn stopped(&self, replica: NodeId, at: SimTime) -> Option<Obstacle> {
-        let (kind, to) = (self.trace.stop(replica, at)?, Place::Node(replica));
+    pub(super) fn outage_obstacle(&self, replica: NodeId, at: SimTime) -> Option<Obstacle> {
+        let (kind, to) = (self.trace.outage(replica, at)?, Place::Node(replica));
         Some(Obstacle { kind, from: to, to })
     }
 
     /// Why a message has not arrived by a moment.
-    pub fn why_undelivered(&self, message: &SentMessage, by: SimTime) -> Option<Cause> {
-        Some(Cause::Blocked(None, vec![self.obstacle(message, by)?]))
+    pub fn why_undelivered(&self, message: &SentMessage, deadline: SimTime) -> Option<Cause> {
+        Some(Cause::Blocked(
+            None,
+            vec![self.obstacle(message, deadline)?],
+        ))
     }
 
     /// Why the write of an event has not reached a replica by a moment.
-    pub fn why_not_arrived(&self, write: usize, replica: NodeId, by: SimTime) -> Option<Cause> {
-        match self.last_attempt(write, replica, by) {
-            Some(message) => self.why_undelivered(message, by),
+    pub fn why_not_arrived(
+        &self,
+        write: usize,
+        replica: NodeId,
+        deadline: SimTime,
+    ) -> Option<Cause> {
+        match self.last_attempt(write, replica, deadline) {
+            Some(message) => self.why_undelivered(message, deadline),
             None => Some(Cause::Unsent),
         }
     }
@@ -71,11 +83,11 @@ impl Verifier<'_> {
         &self,
         write: usize,
         replica: NodeId,
-        by: SimTime,
+        deadline: SimTime,
     ) -> Option<&SentMessage> {
         let id = self.trace.write_of(write)?;
         let mut carriers = self.trace.messages.iter().rev().filter(|message| {
-            message.at <= by
+            message.at <= deadline
                 && message.carries.write == Some(id)
                 && (message.id.kind.brings_data()
                     || matches!(message.id.kind, MessageKind::Write | MessageKind::Hint))
@@ -83,7 +95,7 @@ impl Verifier<'_> {
         let direct = (carriers.clone()).find(|message| message.to == Place::Node(replica));
         direct.or_else(|| {
             carriers.next().filter(|message| {
-                message.id.kind == MessageKind::Write && self.obstacle(message, by).is_some()
+                message.id.kind == MessageKind::Write && self.obstacle(message, deadline).is_some()
             })
         })
     }
@@ -91,26 +103,24 @@ impl Verifier<'_> {
     /// Why an operation gets no answer before its client gives up.
     pub fn why_no_answer(&self, operation: &Operation) -> Option<Cause> {
         let op = operation.op;
-        let deadline = (self.trace.end_of(op)).map_or(self.schedule.run.now(), |(_, end)| end.at);
+        let deadline = self
+            .trace
+            .end_of(op)
+            .map_or(self.schedule.run.now(), |(_, end)| end.at);
         let mut messages = self.trace.messages_of(op);
         messages.retain(|message| message.at <= deadline);
         let is_own = |message: &&&SentMessage| message.carries.op == Some(op);
-        let mut own = messages.iter().rev().filter(is_own);
-        let request = (own.clone())
+        let mut own_messages = messages.iter().rev().filter(is_own);
+        let request = (own_messages.clone())
             .find(|message| matches!(message.id.kind, MessageKind::Write | MessageKind::Read));
-        let Some(
-            request @ SentMessage {
-                to: Place::Node(server),
-                ..
-            },
-        ) = request
+        let Some((request, Place::Node(server))) = request.map(|request| (request, request.to))
         else {
             return self.why_no_quorum(operation, None, &messages, deadline);
         };
         if let Some(obstacle) = self.obstacle(request, deadline) {
             let lacks_leader = self.program.system == System::OneLeader
                 && matches!(obstacle.kind, ObstacleKind::Down | ObstacleKind::Paused)
-                && *server == self.trace.leader(deadline);
+                && server == self.trace.leader_at(deadline);
             return Some(if lacks_leader {
                 Cause::NoSuccessor(obstacle, self.absent_voters(request.at))
             } else {
@@ -118,50 +128,45 @@ impl Verifier<'_> {
             });
         }
         if let Some(reply) =
-            own.find(|message| message.seq > request.seq && message.to == request.from)
+            own_messages.find(|message| message.seq > request.seq && message.to == request.from)
         {
             return self.why_undelivered(reply, deadline);
         }
         let received = self.trace.delivery_record(request.seq)?;
-        let end = self.trace.records[received.seq.index()..].iter().find(|record| {
-            record.at <= deadline && matches!(record.kind, Kind::Crashed { node, .. } | Kind::SteppedDown { node, .. } if node == *server)
+        // The server has the request. Does it crash or step down before the deadline? In a chain, another replica answers.
+        let interruption = self.trace.records[received.seq.index()..].iter().find(|record| {
+            self.program.system != System::Chain
+                && record.at <= deadline
+                && matches!(record.kind, Kind::Crashed { node, .. } | Kind::SteppedDown { node, .. } if node == server)
         });
-        // In a chain, another replica answers.
-        let end = end.filter(|_| self.program.system != System::Chain);
-        let until = end.map_or(deadline, |end| SimTime(end.at.0.saturating_sub(1)));
-        match (
-            self.why_no_quorum(operation, Some(*server), &messages, until),
-            end,
-        ) {
-            (cause, None) => cause,
-            (Some(cause), _) if cause.is_from_faults() => Some(cause),
-            (
-                _,
-                Some(Record {
-                    kind: Kind::Crashed { .. },
-                    at,
-                    ..
-                }),
-            ) => Some(Cause::CrashedBeforeAnswer(*server, *at)),
-            (_, Some(end)) => Some(Cause::SteppedDownBeforeAnswer(*server, end.at)),
-        }
+        let Some(&Record { kind, at, .. }) = interruption else {
+            return self.why_no_quorum(operation, Some(server), &messages, deadline);
+        };
+        let just_before = SimTime(at.0.saturating_sub(1));
+        Some(
+            match self.why_no_quorum(operation, Some(server), &messages, just_before) {
+                Some(cause) if cause.is_from_faults() => cause,
+                _ if matches!(kind, Kind::Crashed { .. }) => Cause::CrashedBeforeAnswer(server, at),
+                _ => Cause::SteppedDownBeforeAnswer(server, at),
+            },
+        )
     }
 
     /// Why a leader sends no new write to a follower between two moments: an earlier one does not get through.
-    fn backlog(
+    fn backlog_obstacle(
         &self,
         leader: NodeId,
         follower: NodeId,
         start: SimTime,
-        by: SimTime,
+        deadline: SimTime,
     ) -> Option<Obstacle> {
         let link = [leader, follower].map(Place::Node);
         let last = self.trace.messages.iter().rfind(|message| {
-            message.at <= by
+            message.at <= deadline
                 && message.id.kind == MessageKind::Append
                 && [message.from, message.to] == link
         })?;
-        let obstacle = self.obstacle(last, by)?;
+        let obstacle = self.obstacle(last, deadline)?;
         match obstacle.kind {
             ObstacleKind::Late(_) | ObstacleKind::Queued => {
                 last.replicated_write.map(|_| Obstacle {
@@ -180,7 +185,7 @@ impl Verifier<'_> {
         operation: &Operation,
         server: Option<NodeId>,
         messages: &[&SentMessage],
-        by: SimTime,
+        deadline: SimTime,
     ) -> Option<Cause> {
         use MessageKind::{
             Ack, Alive, Append, Fetch, Fetched, Heartbeat, Hint, Hinted, Store, Stored,
@@ -189,10 +194,10 @@ impl Verifier<'_> {
         let (settings, structure) = (self.schedule.run.settings(), &scenario.structure);
         let is_leaderless = self.program.system == System::Leaderless;
         // The obstacle of a request to a replica, or of its reply, unless a later message has made up for it.
-        let blocked = |replica: NodeId| {
+        let obstacle_for = |replica: NodeId| {
             let peer = Place::Node(replica);
             let exchanged = messages.iter().filter(|message| match message.id.kind {
-                _ if message.at > by => false,
+                _ if message.at > deadline => false,
                 Store | Hint | Append if is_write => message.to == peer,
                 Stored | Hinted | Ack if is_write => message.from == peer,
                 Fetch | Heartbeat if !is_write => message.to == peer,
@@ -201,26 +206,28 @@ impl Verifier<'_> {
             });
             if exchanged.clone().next().is_none() {
                 let start = messages.first()?.at;
-                let behind = || self.backlog(server.filter(|_| is_write)?, replica, start, by);
-                return self.stopped(replica, start).or_else(behind);
+                return match self.outage_obstacle(replica, start) {
+                    None if is_write => self.backlog_obstacle(server?, replica, start, deadline),
+                    obstacle => obstacle,
+                };
             }
             if exchanged
                 .clone()
-                .any(|message| message.from == peer && self.obstacle(message, by).is_none())
+                .any(|message| message.from == peer && self.obstacle(message, deadline).is_none())
             {
                 return None;
             }
             exchanged.clone().find_map(|message| {
-                let obstacle = self.obstacle(message, by)?;
-                let is_made_up = self.trace.messages.iter().any(|later| {
+                let obstacle = self.obstacle(message, deadline)?;
+                let is_resent = self.trace.messages.iter().any(|later| {
                     later.seq > message.seq
-                        && later.at <= by
+                        && later.at <= deadline
                         && (later.from, later.to, later.id.kind)
                             == (message.from, message.to, message.id.kind)
                         && (!is_leaderless || later.carries.op == message.carries.op)
-                        && self.obstacle(later, by).is_none()
+                        && self.obstacle(later, deadline).is_none()
                 });
-                (!is_made_up).then_some(obstacle)
+                (!is_resent).then_some(obstacle)
             })
         };
         let mut among = Vec::from_iter(structure.replicas().filter(|node| Some(*node) != server));
@@ -249,23 +256,20 @@ impl Verifier<'_> {
             }
             System::OneLeader if is_write => {
                 let all = (1 << structure.nodes) - 1;
-                let leader = self.trace.leader_state(server?, by, all);
+                let leader = self.trace.leader_state(server?, deadline, all);
                 let awaited = |connected| {
-                    awaited_followers(
-                        settings.ack,
-                        &scenario.settings_at(by).options,
-                        structure,
-                        LeaderState {
-                            connected,
-                            ..leader
-                        },
-                    )
+                    let state = LeaderState {
+                        connected,
+                        ..leader
+                    };
+                    let options = &scenario.settings_at(deadline).options;
+                    awaited_followers(settings.ack, options, structure, state)
                 };
                 let needed;
                 (needed, among) = awaited(leader.connected);
                 // With too few connected standbys, the write waits for one to come back.
                 if among.len() < needed.into() {
-                    among = awaited(all).1;
+                    (_, among) = awaited(all);
                 }
                 scenario::Quorum::any(needed)
             }
@@ -276,26 +280,23 @@ impl Verifier<'_> {
             System::Chain if is_write => {
                 let last = messages
                     .iter()
-                    .rfind(|message| message.id.kind == Append && message.at <= by)?;
-                return self.why_undelivered(last, by);
+                    .rfind(|message| message.id.kind == Append && message.at <= deadline)?;
+                return self.why_undelivered(last, deadline);
             }
             _ => return None,
         };
         let (mut obstacles, mut available) = (Vec::new(), 0);
         for node in &among {
-            match blocked(*node) {
+            match obstacle_for(*node) {
                 Some(obstacle) => obstacles.push(obstacle),
                 None => available |= node.bit(),
             }
         }
         // With regions, an obstacle is no cause if its region has its majority anyway.
         obstacles.retain(|obstacle| {
-            let bit = |place| {
-                if let Place::Node(node) = place {
-                    node.bit()
-                } else {
-                    0
-                }
+            let bit = |place| match place {
+                Place::Node(node) => node.bit(),
+                _ => 0,
             };
             quorum.have(available | bit(obstacle.from) | bit(obstacle.to)) > quorum.have(available)
         });

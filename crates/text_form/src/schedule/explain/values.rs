@@ -1,4 +1,7 @@
-//! Why a replica has another value than a line says.
+//! Why a replica has a different value than a line asserts with `gets` or `has`.
+//!
+//! `held` are the values that the replica has for the key: several if they are siblings. A `write: usize` is the index of the
+//! write's event in the text. Each `why_` method returns `None` if the trace shows no cause.
 
 use std::cmp::Ordering;
 
@@ -8,7 +11,7 @@ use replication::promise::explain::custody::Custody;
 use replication::trace::{DetailKind, Kept, Kind, Outcome};
 use serde_json::Value as Json;
 
-use super::{Cause, ObstacleKind, WriteFate};
+use crate::cause::{Cause, ObstacleKind, WriteFate};
 use crate::parse::System;
 use crate::schedule::verify::Verifier;
 
@@ -26,73 +29,71 @@ impl Verifier<'_> {
         expected: &[Json],
     ) -> Option<Cause> {
         let (replica, at) = *lookups.first()?;
-        let cause = |write, fate| Some(Cause::Write(self.trace.write_of(write)?, replica, fate));
-        let why_missing = |write| cause(write, self.why_write_missing(write, lookups)?);
-        let missing = expected.iter().find(|value| {
-            !held
-                .iter()
-                .any(|held| self.value_matches(held.value, value))
-        });
-        let wanted = missing.and_then(|value| {
-            self.program
-                .last_write_before(event, Some(key), Some(value))
-        });
+        let program = self.program;
+        let cause_for =
+            |write, status| Some(Cause::Write(self.trace.write_of(write)?, replica, status));
+        let why_missing = |write| cause_for(write, self.why_write_missing(write, lookups)?);
         let direction = |write| self.direction(write, key, held, expected);
-        let wanted = wanted.filter(|write| {
-            matches!(self.change(*write), Some(("write", _))) || direction(*write).is_gt()
-        });
-        let shown = held
+        let is_overwrite = |write| matches!(program.change(write), Some(("write", _)));
+
+        // The write that would give an expected value that the replica lacks.
+        let missing_value = expected.iter().find(|value| !self.is_held(value, held));
+        let expected_write = missing_value
+            .and_then(|value| program.last_write_before(event, Some(key), Some(value)))
+            .filter(|write| is_overwrite(*write) || direction(*write).is_gt());
+        // The write that the replica shows. If it is a later overwrite, the changes before it make no difference.
+        let shown_write = held
             .last()
             .and_then(|held| self.trace.event_of(held.write?));
-        let replacing = shown.filter(|write| {
-            wanted < Some(*write) && matches!(self.change(*write), Some(("write", _)))
-        });
-        // A write that is replaced anyway is not missed because it is late.
-        let of_wanted = wanted.and_then(why_missing).filter(|cause| {
-            replacing.is_none()
-                || expected.len() > 1
-                || !matches!(cause, Cause::Write(_, _, WriteFate::NotArrived(..)))
-        });
-        let mut parts =
-            (0..event).filter(|write| direction(*write).is_gt() && Some(*write) > replacing);
-        if let Some(cause) = of_wanted
-            .or_else(|| parts.find_map(why_missing))
+        let overwrite =
+            shown_write.filter(|write| expected_write < Some(*write) && is_overwrite(*write));
+        let has_effect = |write: usize| Some(write) > overwrite;
+
+        // A write may be missing. But one that is overwritten anyway is not missed because it is late.
+        let is_late =
+            |cause: &Cause| matches!(cause, Cause::Write(_, _, WriteFate::NotArrived(..)));
+        let is_overwritten = overwrite.is_some() && expected.len() <= 1;
+        let mut helpful_changes =
+            (0..event).filter(|write| direction(*write).is_gt() && has_effect(*write));
+        if let Some(cause) = expected_write
+            .and_then(why_missing)
+            .filter(|cause| !(is_overwritten && is_late(cause)))
+            .or_else(|| helpful_changes.find_map(why_missing))
             .or_else(|| self.why_sibling_remains(held, expected))
         {
             return Some(cause);
         }
-        // Without a leader, the client computes a sum or a set itself.
-        let is_computed = |write: &usize| match self.change(*write) {
+
+        // The client may have computed the value: with a formula, or without a leader, for any sum or set.
+        let is_computed = |write: &usize| match program.change(*write) {
             Some(("write", value)) => value.is_object(),
-            _ => self.program.system == System::Leaderless,
+            _ => program.system == System::Leaderless,
         };
-        if let (Some(write), [held]) = (shown.filter(is_computed), held) {
-            return cause(write, WriteFate::Computed(held.value));
+        if let (Some(write), [held]) = (shown_write.filter(is_computed), held) {
+            return cause_for(write, WriteFate::Computed(held.value));
         }
+
+        // There may be a write too many. An author is most likely to overlook one that took effect without an answer.
         let is_surplus = |write: &usize| {
             direction(*write).is_lt()
-                && Some(*write) > replacing
-                && self
-                    .trace
-                    .reached_at(*write, replica)
-                    .is_some_and(|reached| reached <= at)
+                && has_effect(*write)
+                && self.trace.has_reached(*write, replica, at)
                 && why_missing(*write).is_none()
         };
-        // An author is most likely to overlook a write that took effect without an answer.
-        let surplus = (0..self.program.events.len()).filter(is_surplus);
+        let surplus = (0..program.events.len()).filter(is_surplus);
         let surplus = surplus.max_by_key(|write| {
-            let operation = self.program.operation(*write);
+            let operation = program.operation(*write);
             operation.is_some_and(|operation| self.is_unanswered(operation.op))
         });
-        if let Some(write) = surplus.or(replacing).filter(|_| held.len() == 1) {
-            return cause(write, self.arrival(write, replica)?);
+        if let Some(write) = surplus.or(overwrite)
+            && held.len() == 1
+        {
+            return cause_for(write, self.arrival(write, replica)?);
         }
-        let has_value = self
-            .program
-            .last_write_before(event, Some(key), None)
-            .is_some()
+
+        let is_written = program.last_write_before(event, Some(key), None).is_some()
             || held.iter().any(|held| held.write.is_some());
-        (!has_value).then(|| Cause::NeverWritten(self.key_id(key)))
+        (!is_written).then(|| Cause::NeverWritten(self.key_id(key)))
     }
 
     /// When and how the write of an event has reached a replica.
@@ -105,30 +106,27 @@ impl Verifier<'_> {
         })
     }
 
-    fn change(&self, event: usize) -> Option<&(&'static str, Json)> {
-        self.program.operation(event)?.change.as_ref()
-    }
-
     /// `Greater` if an event changes a number or a set in the direction from what is held to what is expected, and
     /// `Less` if it does the opposite.
     fn direction(&self, event: usize, key: &str, held: &[Held], expected: &[Json]) -> Ordering {
-        let is_of_key = self
-            .program
-            .operation(event)
-            .is_some_and(|operation| operation.keys[0] == key);
-        let (Some((field, part)), [held], [first, ..], true) =
-            (self.change(event), held, expected, is_of_key)
+        let operation = self.program.operation(event);
+        if operation.is_none_or(|operation| operation.keys[0] != key) {
+            return Ordering::Equal;
+        }
+        let (Some((field, operand)), [held], [target, ..]) =
+            (self.program.change(event), held, expected)
         else {
             return Ordering::Equal;
         };
         let actual = self.to_json(held.value);
         let number = |value: &Json| value.as_i64().unwrap_or(0);
-        let has_part =
-            |set: &Json| set == part || set.as_array().is_some_and(|items| items.contains(part));
-        let inserted = expected.iter().any(has_part).cmp(&has_part(&actual));
+        let has_operand = |set: &Json| {
+            set == operand || set.as_array().is_some_and(|items| items.contains(operand))
+        };
+        let inserted = expected.iter().any(has_operand).cmp(&has_operand(&actual));
         match *field {
-            "add" if number(part) > 0 => number(first).cmp(&number(&actual)),
-            "add" if number(part) < 0 => number(&actual).cmp(&number(first)),
+            "add" if number(operand) > 0 => number(target).cmp(&number(&actual)),
+            "add" if number(operand) < 0 => number(&actual).cmp(&number(target)),
             "insert" => inserted,
             "remove" => inserted.reverse(),
             _ => Ordering::Equal,
@@ -137,21 +135,12 @@ impl Verifier<'_> {
 
     /// Why a value stays beside a later one.
     fn why_sibling_remains(&self, held: &[Held], expected: &[Json]) -> Option<Cause> {
-        let is_unwanted = |held: &&Held| {
-            !expected
-                .iter()
-                .any(|value| self.value_matches(held.value, value))
-        };
-        let old = held
+        let unexpected = held
             .iter()
-            .filter(is_unwanted)
-            .filter_map(|held| held.write)
-            .min()?;
-        let new = held
-            .iter()
-            .filter_map(|held| held.write)
-            .filter(|new| *new > old)
-            .min()?;
+            .filter(|held| !self.is_expected(held.value, expected));
+        let old = unexpected.filter_map(|held| held.write).min()?;
+        let writes = held.iter().filter_map(|held| held.write);
+        let new = writes.filter(|new| *new > old).min()?;
         let writer = self.program.operation(self.trace.event_of(new)?)?.op;
         let has_read = self.trace.records.iter().any(|record| {
             matches!(record.kind, Kind::Saw { op, held, .. } if op.client == writer.client && op.number < writer.number && held.write == Some(old))
@@ -163,13 +152,9 @@ impl Verifier<'_> {
     fn why_write_missing(&self, write: usize, lookups: &[Lookup]) -> Option<WriteFate> {
         let (replica, at) = lookups[0];
         let (operation, id) = (self.program.operation(write)?, self.trace.write_of(write)?);
-        let has_reached = |(replica, at): &Lookup| {
-            self.trace
-                .reached_at(write, *replica)
-                .is_some_and(|reached| reached <= *at)
-        };
+        let has_reached = |(replica, at): &Lookup| self.trace.has_reached(write, *replica, *at);
         if has_reached(&lookups[0]) {
-            return match self.fate_after_arrival(id, replica, at)? {
+            return match self.status_after_arrival(id, replica, at)? {
                 // A leader applies a write when it acknowledges it.
                 WriteFate::Unapplied(_)
                     if self.is_unanswered(operation.op)
@@ -184,31 +169,26 @@ impl Verifier<'_> {
                             .map(Box::new),
                     ))
                 }
-                fate => Some(fate),
+                status => Some(status),
             };
         }
-        let duplicate = self
-            .trace
-            .until(at)
-            .iter()
-            .find_map(|record| match record.kind {
-                Kind::Recognised {
-                    node,
-                    write,
-                    earlier,
-                    ..
-                } if write == id => Some(WriteFate::Duplicate(node, earlier)),
-                _ => None,
-            });
+        let mut records = self.trace.records_until(at).iter();
+        let duplicate = records.find_map(|record| match record.kind {
+            Kind::Recognised {
+                node,
+                write,
+                earlier,
+                ..
+            } if write == id => Some(WriteFate::Duplicate(node, earlier)),
+            _ => None,
+        });
         let is_refused = matches!(self.trace.end_of(operation.op), Some((Outcome::Refused, _)));
-        let never_taken = duplicate
-            .or(self
-                .trace
-                .unasked_leader(operation.op)
-                .map(WriteFate::MissedLeader))
+        let unasked_leader = self.trace.unasked_leader(operation.op);
+        let never_accepted = duplicate
+            .or(unasked_leader.map(WriteFate::MissedLeader))
             .or(is_refused.then_some(WriteFate::Refused));
-        if never_taken.is_some() {
-            return never_taken;
+        if never_accepted.is_some() {
+            return never_accepted;
         }
         let (mut replicas, mut obstacles) = (Vec::new(), Vec::new());
         for (replica, at) in lookups.iter().filter(|lookup| !has_reached(lookup)) {
@@ -216,9 +196,9 @@ impl Verifier<'_> {
             if let Some(message) = self.last_attempt(write, *replica, *at) {
                 // A request may have arrived, and still wait.
                 let obstacle = self.obstacle(message, *at)?;
-                let is_news = !matches!(obstacle.kind, ObstacleKind::Late(_))
+                let is_worth_naming = !matches!(obstacle.kind, ObstacleKind::Late(_))
                     && !obstacles.contains(&obstacle);
-                obstacles.extend(is_news.then_some(obstacle));
+                obstacles.extend(is_worth_naming.then_some(obstacle));
             }
         }
         replicas.sort();
@@ -226,14 +206,14 @@ impl Verifier<'_> {
     }
 
     /// What keeps a replica from showing a write that has reached it.
-    fn fate_after_arrival(&self, id: WriteId, replica: NodeId, at: SimTime) -> Option<WriteFate> {
+    fn status_after_arrival(&self, id: WriteId, replica: NodeId, at: SimTime) -> Option<WriteFate> {
         let is_held_back = self.schedule.run.details().iter().any(|detail| {
             detail.at <= at && matches!(detail.kind, DetailKind::HeldBack { node, write, .. } if (node, write) == (replica, id))
         });
-        let mut fate = is_held_back.then_some(WriteFate::HeldBack);
+        let mut status = is_held_back.then_some(WriteFate::HeldBack);
         // Where the write is in the log, whether the replica has it, and whether it ever stored it.
-        let (mut logged, mut has_write, mut was_stored) = (None, false, false);
-        for record in self.trace.until(at) {
+        let (mut log_position, mut has_write, mut was_stored) = (None, false, false);
+        for record in self.trace.records_until(at) {
             let (node, write) = match record.kind {
                 Kind::Appended { node, write, .. }
                 | Kind::Discarded { node, write, .. }
@@ -262,13 +242,13 @@ impl Verifier<'_> {
                 continue;
             }
             let at = record.at;
-            fate = match record.kind {
+            status = match record.kind {
                 Kind::Appended {
                     partition,
                     position,
                     ..
                 } => {
-                    (logged, has_write) = (Some((partition, position)), true);
+                    (log_position, has_write) = (Some((partition, position)), true);
                     Some(WriteFate::Unapplied(None))
                 }
                 Kind::Applied {
@@ -276,7 +256,8 @@ impl Verifier<'_> {
                     position,
                     ..
                 } if has_write
-                    && logged.is_some_and(|(of, entry)| of == partition && entry <= position) =>
+                    && log_position
+                        .is_some_and(|(log, entry)| log == partition && entry <= position) =>
                 {
                     None
                 }
@@ -290,7 +271,7 @@ impl Verifier<'_> {
                     None
                 }
                 Kind::Stored { .. }
-                    if !was_stored && !matches!(fate, Some(WriteFate::LostConflict(_))) =>
+                    if !was_stored && !matches!(status, Some(WriteFate::LostConflict(_))) =>
                 {
                     Some(WriteFate::Outdated(at))
                 }
@@ -319,6 +300,6 @@ impl Verifier<'_> {
                 _ => continue,
             };
         }
-        fate
+        status
     }
 }

@@ -1,4 +1,4 @@
-//! Why a promise is kept although a line expects it to be broken.
+//! Why a promise, such as linearizability, is kept although an `expect` line says that it is broken.
 
 use std::sync::Arc;
 
@@ -9,11 +9,11 @@ use replication::promise::explain::custody::Custody;
 use replication::run;
 use replication::trace::{Action, Kind, Outcome};
 
-use super::Cause;
+use crate::cause::Cause;
 use crate::schedule::verify::Verifier;
 
 /// The promises that hold if no read is stale.
-const ABOUT_READS: [Promise; 7] = [
+const READ_PROMISES: [Promise; 7] = [
     Promise::ReadYourWrites,
     Promise::MonotonicReads,
     Promise::ConsistentPrefix,
@@ -24,7 +24,7 @@ const ABOUT_READS: [Promise; 7] = [
 ];
 
 impl Verifier<'_> {
-    /// Why a promise holds that the run has tested.
+    /// Why a promise holds, given that the run has tested it.
     pub fn why_kept(&self, promise: Promise) -> Cause {
         let scenario = self.schedule.run.scenario();
         let mut clients = (0..self.program.symbols.clients.len() as u8).map(ClientId);
@@ -32,32 +32,36 @@ impl Verifier<'_> {
             _ if clients.all(|client| is_guaranteed(scenario, promise, client)) => {
                 Some(Cause::Guaranteed)
             }
-            _ if ABOUT_READS.contains(&promise) => self.fresh_reads(),
+            _ if READ_PROMISES.contains(&promise) => self.fresh_reads(),
             Promise::NoAckedWriteLost => self.complete_successor().or_else(|| self.still_stored()),
             _ => None,
         };
         cause.unwrap_or_else(|| {
-            let (mut run, mut checked) = (run::open(Arc::clone(scenario), scenario.seed), 0);
+            // Replay the run to find the lines during which the checker has tested the promise.
+            let (mut run, mut check_count) = (run::open(Arc::clone(scenario), scenario.seed), 0);
             let mut times = self.schedule.ends.clone();
             times.push(self.schedule.run.now());
             times.retain(|at| {
                 run.seek(*at);
-                let before = std::mem::replace(&mut checked, run.verdict(promise).checked);
-                checked > before
+                let before = std::mem::replace(&mut check_count, run.verdict(promise).checked);
+                check_count > before
             });
             Cause::Tested(promise, times)
         })
     }
 
+    /// [`Cause::FreshReads`], if every read returns the last write that began before it ended.
     fn fresh_reads(&self) -> Option<Cause> {
-        let (mut newest, mut example) = (vec![None; self.program.symbols.keys.len()], None);
+        let (mut newest_by_key, mut example) = (vec![None; self.program.symbols.keys.len()], None);
         for record in self.trace.records {
             match record.kind {
                 Kind::Invoked {
                     action: Action::Write { write, key, .. },
                     ..
-                } => *newest.get_mut(usize::from(key.0))? = Some(write),
-                Kind::Saw { key, held, .. } if held.write != *newest.get(usize::from(key.0))? => {
+                } => *newest_by_key.get_mut(usize::from(key.0))? = Some(write),
+                Kind::Saw { key, held, .. }
+                    if held.write != *newest_by_key.get(usize::from(key.0))? =>
+                {
                     return None;
                 }
                 Kind::Saw { from, held, .. } => {
@@ -71,7 +75,7 @@ impl Verifier<'_> {
         Some(Cause::FreshReads(write, replica, arrival))
     }
 
-    /// The acknowledged write that the fewest running replicas have. Of several, it is the last.
+    /// [`Cause::StillStored`] for the acknowledged write that the fewest running replicas have, or the last of several.
     fn still_stored(&self) -> Option<Cause> {
         let custody = Custody::of(self.schedule.run.scenario(), self.trace.records);
         let writes = (0..self.program.events.len()).filter_map(|event| self.trace.write_of(event));
@@ -83,8 +87,9 @@ impl Verifier<'_> {
         Some(Cause::StillStored(write, holders))
     }
 
+    /// [`Cause::CompleteSuccessor`], if there is a new leader that has every acknowledged write.
     fn complete_successor(&self) -> Option<Cause> {
-        let leader = self.trace.successor(self.schedule.run.now())?;
+        let leader = self.trace.successor_at(self.schedule.run.now())?;
         let is_missing = |event| {
             let outcome = self
                 .program

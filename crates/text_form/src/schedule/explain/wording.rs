@@ -1,4 +1,4 @@
-//! Puts causes into words.
+//! Formats a [`Cause`], the reason why the run contradicts a line of the text, as a clause of the error message.
 
 use replication::primitives::ids::{NodeId, Place, WriteId};
 use replication::primitives::time::SimTime;
@@ -7,15 +7,20 @@ use replication::scenario::Ack;
 use replication::trace::MessageKind;
 use text::phrase::listed;
 
-use super::{Cause, Obstacle, ObstacleKind, Quorum, WriteFate};
+use crate::cause::{Cause, Obstacle, ObstacleKind, Quorum, WriteFate};
 use crate::diagnostic::{Diagnostic, Span};
-use crate::parse::{System, keywords, print_key, print_name, print_value};
+use crate::parse::{System, canonical, keywords, print_key, print_name, print_value};
 use crate::resolve::Operation;
 use crate::schedule::verify::Verifier;
 
+enum Tense {
+    Present,
+    Past,
+}
+
 impl Verifier<'_> {
-    /// A diagnostic that says what happens, and why if that is known.
-    pub fn explained(&self, span: Span, what: &str, cause: Option<Cause>) -> Diagnostic {
+    /// A diagnostic that says `what` happens instead, and why if that is known.
+    pub fn error_with_cause(&self, span: Span, what: &str, cause: Option<Cause>) -> Diagnostic {
         let because = cause
             .as_ref()
             .map(|cause| format!(": {}", self.describe_cause(cause)));
@@ -33,10 +38,10 @@ impl Verifier<'_> {
                 let quorum = quorum
                     .as_ref()
                     .and_then(|quorum| self.describe_quorum(quorum));
-                quorum.unwrap_or_default() + &self.describe_obstacles(obstacles, false)
+                quorum.unwrap_or_default() + &self.describe_obstacles(obstacles, Tense::Present)
             }
             Cause::NoSuccessor(leader, absent) => {
-                let leader = self.describe_obstacles(&[*leader], false);
+                let leader = self.describe_obstacles(&[*leader], Tense::Present);
                 if absent.is_empty() {
                     format!("{leader}, and nobody has taken over")
                 } else {
@@ -70,12 +75,12 @@ impl Verifier<'_> {
             ),
             Cause::TooFewInSync(members, min) => format!(
                 "a write needs {min} replicas in the in-sync set, which has only {}",
-                self.list(members)
+                self.list_replicas(members)
             ),
             Cause::Doubted(node, doubted) => format!(
                 "{} treats {} as down, so too few copies are left",
                 name(node),
-                self.list(doubted)
+                self.list_replicas(doubted)
             ),
             Cause::Refusal(from, MessageKind::NotLeader) => format!(
                 "{} answers that the request must go to another replica",
@@ -89,12 +94,12 @@ impl Verifier<'_> {
             Cause::LeadsAlready => "it leads already".to_owned(),
             Cause::OutOfSync(members) => format!(
                 "it is outside the in-sync set, which has only {}. To allow that, write “set /protocol/ack/unclean = true”",
-                self.list(members)
+                self.list_replicas(members)
             ),
             Cause::TooFewVoters(absent) => self.describe_absent_voters(absent),
             Cause::VotesRefused(voters) => format!(
                 "it gets no vote from {}, whose log is newer",
-                self.list(voters)
+                self.list_replicas(voters)
             ),
             Cause::Appointed => {
                 "with “majority”, the winner of the votes appoints the voter with the best log"
@@ -113,11 +118,13 @@ impl Verifier<'_> {
             }
             Cause::Sibling(old, new) => format!(
                 "{} does not replace {}, since {} had not read that",
-                self.describe_id(*new),
-                self.describe_id(*old),
-                self.writer(*new)
+                self.describe_write_id(*new),
+                self.describe_write_id(*old),
+                self.writer_name(*new)
             ),
-            Cause::Write(write, replica, fate) => self.describe_fate(*write, name(replica), fate),
+            Cause::Write(write, replica, status) => {
+                self.describe_status(*write, name(replica), status)
+            }
             Cause::Violated(index) => {
                 let sentence = &self.schedule.run.violations()[*index].sentence;
                 sentence.trim_end_matches('.').to_owned()
@@ -127,7 +134,7 @@ impl Verifier<'_> {
             }
             Cause::FreshReads(write, replica, arrival) => format!(
                 "each read gets the newest write. For example, {}",
-                self.describe_fate(*write, name(replica), arrival)
+                self.describe_status(*write, name(replica), arrival)
             ),
             Cause::StillStored(write, holders) => self.describe_holders(*write, holders),
             Cause::CompleteSuccessor(node) => format!(
@@ -145,20 +152,21 @@ impl Verifier<'_> {
         }
     }
 
-    fn describe_fate(&self, write: WriteId, name: &str, fate: &WriteFate) -> String {
-        let (what, when) = (self.describe_id(write), |at: &SimTime| {
-            self.describe_time(*at)
-        });
-        let other = |node: &NodeId| self.program.symbols.replica_name(*node);
-        match fate {
+    /// Describes what has happened to a write at the replica called `name`.
+    fn describe_status(&self, write: WriteId, name: &str, status: &WriteFate) -> String {
+        let what = self.describe_write_id(write);
+        let when = |at: &SimTime| self.describe_time(*at);
+        let name_of = |node: &NodeId| self.program.symbols.replica_name(*node);
+        match status {
             WriteFate::Arrived(at) => {
                 let event = self.trace.event_of(write);
                 let operation = event.and_then(|event| self.program.operation(event));
-                let although = if operation.is_some_and(|it| self.is_unanswered(it.op)) {
-                    format!(", although {} gets no answer", self.writer(write))
-                } else {
-                    String::new()
-                };
+                let although =
+                    if operation.is_some_and(|operation| self.is_unanswered(operation.op)) {
+                        format!(", although {} gets no answer", self.writer_name(write))
+                    } else {
+                        String::new()
+                    };
                 format!("{what} has reached {name} {}{although}", when(at))
             }
             WriteFate::Relayed(detour, at) => {
@@ -166,36 +174,36 @@ impl Verifier<'_> {
                 match detour {
                     Detour::Hint(keeper) => format!(
                         "{} kept {what} as a hint, and has handed it over to {name} {when}",
-                        other(keeper)
+                        name_of(keeper)
                     ),
                     Detour::ReadRepair => format!("a read has repaired {name} with {what} {when}"),
                     Detour::AntiEntropy(peer) => format!(
                         "{name} has compared its data with {} {when} (anti-entropy), and got {what}",
-                        other(peer)
+                        name_of(peer)
                     ),
                 }
             }
             WriteFate::Computed(value) => format!(
                 "{what} sets it to {0}, since {1} computes that from the last value that {1} knew",
                 print_value(&self.to_json(*value)),
-                self.writer(write)
+                self.writer_name(write)
             ),
             WriteFate::NotArrived(replicas, obstacles) => {
                 let since = if obstacles.is_empty() { "" } else { ", since " };
                 format!(
                     "{what} has not reached {}{since}{}",
-                    self.list(replicas),
-                    self.describe_obstacles(obstacles, true)
+                    self.list_replicas(replicas),
+                    self.describe_obstacles(obstacles, Tense::Past)
                 )
             }
             WriteFate::MissedLeader(leader) => {
-                format!("{what} was not sent to the new leader, {}", other(leader))
+                format!("{what} was not sent to the new leader, {}", name_of(leader))
             }
             WriteFate::Refused => format!("{what} was refused"),
             WriteFate::Duplicate(leader, earlier) => format!(
                 "{what} has the same id as {}, so {} recognised it as a duplicate and did not apply it",
-                self.describe_id(*earlier),
-                other(leader)
+                self.describe_write_id(*earlier),
+                name_of(leader)
             ),
             WriteFate::HeldBack => {
                 format!("{name} holds {what} back until it has the writes that this one depends on")
@@ -213,7 +221,7 @@ impl Verifier<'_> {
             ),
             WriteFate::LostConflict(winner) => format!(
                 "{what} is in conflict with {}, which wins",
-                self.describe_id(*winner)
+                self.describe_write_id(*winner)
             ),
             WriteFate::Discarded(at) => format!(
                 "{name} had {what}, but threw it away {}, since the new leader does not have it",
@@ -226,7 +234,7 @@ impl Verifier<'_> {
             ),
             WriteFate::HintDropped(home, at) => format!(
                 "{name} kept {what} only as a hint for {}, and dropped that {}",
-                other(home),
+                name_of(home),
                 when(at)
             ),
         }
@@ -239,27 +247,25 @@ impl Verifier<'_> {
             None => name(holder.node).to_owned(),
         }));
         let disks = if places.len() == 1 { "disk" } else { "disks" };
-        let (what, places) = (self.describe_id(write), listed(&places));
+        let (what, places) = (self.describe_write_id(write), listed(&places));
         let stored = format!("{what} is still on the {disks} of {places}");
         match holders {
             [first, ..] if holders.iter().all(|holder| holder.is_down) => format!(
                 "{stored}. A crash keeps the disk. To lose it, write “{} {}” in place of the crash",
                 print_name(name(first.node)),
-                keywords::LOSES_DISK[0]
+                canonical(keywords::LOSES_DISK)
             ),
             _ => stored,
         }
     }
 
     /// "a write waits for 2 copies, but ". `None` if the operation asks one replica.
-    fn describe_quorum(
-        &self,
-        Quorum {
+    fn describe_quorum(&self, quorum: &Quorum) -> Option<String> {
+        let Quorum {
             is_write,
             needed,
             among,
-        }: &Quorum,
-    ) -> Option<String> {
+        } = quorum;
         let count = self.program.symbols.replicas.len();
         let awaited = match (self.program.system, self.schedule.run.settings().ack) {
             (System::Leaderless, _) if among.len() == 1 && *needed == 1 => return None,
@@ -269,15 +275,15 @@ impl Verifier<'_> {
             }
             (_, Ack::Sync) => "all followers".to_owned(),
             (_, Ack::InSync { .. }) => "the whole in-sync set".to_owned(),
-            _ if among.len() == usize::from(*needed) => self.list(among),
-            _ => format!("{needed} of {}", self.list(among)),
+            _ if among.len() == usize::from(*needed) => self.list_replicas(among),
+            _ => format!("{needed} of {}", self.list_replicas(among)),
         };
         let operation = if *is_write { "write" } else { "read" };
         Some(format!("a {operation} waits for {awaited}, but "))
     }
 
     /// Obstacles of one kind share a clause: "Y and Z are down".
-    fn describe_obstacles(&self, obstacles: &[Obstacle], is_past: bool) -> String {
+    fn describe_obstacles(&self, obstacles: &[Obstacle], tense: Tense) -> String {
         let name = |place: Place| self.schedule.run.scenario().names.place(place);
         let (mut clauses, mut rest) = (Vec::new(), obstacles.to_vec());
         while let Some(&Obstacle { kind, from, .. }) = rest.first() {
@@ -290,7 +296,10 @@ impl Verifier<'_> {
                 !is_alike
             });
             let (from, to, is_plural) = (name(from), listed(&receivers), receivers.len() > 1);
-            let is = [["is", "are"], ["was", "were"]][usize::from(is_past)][usize::from(is_plural)];
+            let is = match tense {
+                Tense::Present => ["is", "are"],
+                Tense::Past => ["was", "were"],
+            }[usize::from(is_plural)];
             let s = if is_plural { "s" } else { "" };
             clauses.push(match kind {
                 ObstacleKind::Down => format!("{to} {is} down"),
@@ -317,29 +326,29 @@ impl Verifier<'_> {
         format!(
             "an election needs {} of the {count} replicas, and {} can't vote",
             count / 2 + 1,
-            self.list(absent)
+            self.list_replicas(absent)
         )
     }
 
-    fn list(&self, replicas: &[NodeId]) -> String {
+    fn list_replicas(&self, replicas: &[NodeId]) -> String {
         let names = &self.schedule.run.scenario().names;
         listed(&Vec::from_iter(
             replicas.iter().map(|node| names.node(*node)),
         ))
     }
 
-    fn writer(&self, write: WriteId) -> &str {
+    fn writer_name(&self, write: WriteId) -> &str {
         let operation = self
             .trace
             .event_of(write)
             .and_then(|event| self.program.operation(event));
         operation.map_or("its client", |operation| {
-            &self.program.symbols.clients[usize::from(operation.op.client.0)]
+            self.program.symbols.client_name(operation.op.client)
         })
     }
 
     /// A write that `set` has added to the scenario has no line.
-    fn describe_id(&self, write: WriteId) -> String {
+    fn describe_write_id(&self, write: WriteId) -> String {
         (self.trace.event_of(write)).map_or("another write".to_owned(), |event| {
             self.describe_write(event)
         })

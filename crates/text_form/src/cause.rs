@@ -1,4 +1,6 @@
-//! The cause of a false line, as facts about the run.
+//! Why a simulated run contradicts a line of the text, such as `Bob reads x gets 1`, as data.
+//!
+//! `schedule::explain` finds the [`Cause`] in the trace of the run, and describes it in the error message.
 
 use replication::primitives::ids::{KeyId, NodeId, Place, Value, WriteId};
 use replication::primitives::time::SimTime;
@@ -11,14 +13,14 @@ use replication::trace::MessageKind;
 pub enum Cause {
     /// Messages that the line needs don't arrive. If there is a quorum, the other replicas are too few for it.
     Blocked(Option<Quorum>, Vec<Obstacle>),
-    /// The leader is down or paused, and has no successor. If too few replicas are left for an election, the list has
-    /// those that can't vote.
+    /// The leader is down or paused, as the obstacle says, and has no successor. If too few replicas are left for an
+    /// election, the list has those that can't vote.
     NoSuccessor(Obstacle, Vec<NodeId>),
     /// The replica that has the request crashes at this time, and has not answered.
     CrashedBeforeAnswer(NodeId, SimTime),
     /// The leader that has the request steps down at this time, and has not answered.
     SteppedDownBeforeAnswer(NodeId, SimTime),
-    /// No message has left to take the write to the replica.
+    /// No message has been sent to carry the write to the replica.
     Unsent,
     /// Enough replicas have the write, and it is acknowledged at this time.
     Acknowledged(SimTime),
@@ -51,17 +53,17 @@ pub enum Cause {
     NeverWritten(KeyId),
     /// The first write stays beside the second one, whose client had not seen it.
     Sibling(WriteId, WriteId),
-    /// What has become of a write at a replica.
+    /// The status of this write at this replica explains the value there.
     Write(WriteId, NodeId, WriteFate),
 
     /// The promise is broken by the violation with this index among those of the run.
     Violated(usize),
     /// The settings guarantee the promise to every client.
     Guaranteed,
-    /// Each read returns the last write that began before it ended. The first read from a replica that a write has
-    /// reached serves as an example.
+    /// Each read returns the last write that began before it ended. The fields give an example: the write that the
+    /// first such read returns, its replica, and how it arrived there.
     FreshReads(WriteId, NodeId, WriteFate),
-    /// Of all acknowledged writes, this one is closest to being lost, and these disks still have it.
+    /// Of all acknowledged writes, this one is closest to being lost, and these replicas still have it on disk.
     StillStored(WriteId, Vec<Holder>),
     /// This replica has taken over, with every acknowledged write.
     CompleteSuccessor(NodeId),
@@ -74,7 +76,7 @@ pub enum Cause {
 pub struct Quorum {
     /// Whether the operation is a write.
     pub is_write: bool,
-    /// How many of them must answer.
+    /// How many replicas must answer.
     pub needed: u8,
     /// The replicas whose answers count. A leader is not among them.
     pub among: Vec<NodeId>,
@@ -83,11 +85,11 @@ pub struct Quorum {
 /// What keeps a message from arriving.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Obstacle {
-    /// What happens to it.
+    /// What happens to the message.
     pub kind: ObstacleKind,
-    /// Its sender.
+    /// The sender of the message.
     pub from: Place,
-    /// Its receiver.
+    /// The receiver of the message.
     pub to: Place,
 }
 
@@ -102,43 +104,43 @@ pub enum ObstacleKind {
     Cut,
     /// The message is lost or dropped.
     Lost(MessageKind),
-    /// It waits behind an earlier write on its link.
+    /// The message waits behind an earlier write on its link.
     Queued,
-    /// It is still in flight.
+    /// The message is still in flight.
     Late(MessageKind),
 }
 
 /// Why a replica shows a write, or why it does not.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum WriteFate {
-    /// It has arrived at this time.
+    /// The write has arrived at this time.
     Arrived(SimTime),
-    /// It has arrived at this time, but not with its own messages.
+    /// The write has arrived at this time by a detour: a hint, read repair or anti-entropy.
     Relayed(Detour, SimTime),
-    /// Its client has computed this value from what it had seen, and the replica stores that.
+    /// The client has computed this value from what it had read, and the replica stores that.
     Computed(Value),
-    /// It has reached none of these replicas, which are the ones that the line asks.
+    /// The write has reached none of these replicas, which are the ones that the line asks.
     NotArrived(Vec<NodeId>, Vec<Obstacle>),
-    /// Its client has not sent it to this leader, which had taken over.
+    /// The client has not sent the write to this leader, which had taken over.
     MissedLeader(NodeId),
-    /// Its client got a refusal.
+    /// The client got a refusal.
     Refused,
     /// This leader has found the same idempotency key in that earlier write.
     Duplicate(NodeId, WriteId),
-    /// Causal delivery holds it back.
+    /// Causal delivery holds the write back.
     HeldBack,
-    /// It is in the log, but not applied. If it is never acknowledged, this may say why.
+    /// The write is in the log, but not applied. If it is never acknowledged, the cause may say why.
     Unapplied(Option<Box<Cause>>),
-    /// When it arrived, the replica had a newer version.
+    /// When the write arrived, the replica had a newer version.
     Outdated(SimTime),
-    /// It has lost a conflict with this write.
+    /// The write has lost a conflict with this other one.
     LostConflict(WriteId),
-    /// The replica has removed it from its log.
+    /// The replica has removed the write from its log.
     Discarded(SimTime),
     /// The replica has lost its disk.
     DiskLost(SimTime),
     /// The replica has crashed before the write was flushed.
     Unflushed(SimTime),
-    /// The replica kept it as a hint for this other one, and has deleted the hint.
+    /// The replica kept the write as a hint for this other replica, and has deleted the hint.
     HintDropped(NodeId, SimTime),
 }
