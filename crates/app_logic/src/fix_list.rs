@@ -1,7 +1,7 @@
-//! The list of fixes: which rows it shows, and how a visitor tries one after the other.
+//! The list in the panel tab "Fixes": groups the results of a [`Job`] that searches for fixes, and applies one fix at a time.
 //!
-//! A list is about the run that its search was made for. It stays while the visitor is in that run, with or without one of
-//! the fixes.
+//! A fix is a change of settings that may prevent a violation. The list belongs to the run in which the search started, and stays
+//! valid while the user is in that run, with or without one of the fixes.
 
 use narration::FixRow;
 use playground::Playground;
@@ -15,89 +15,105 @@ use crate::scenario_changes::presets::best_known;
 use crate::searches::fixes::{Job, WorkProgress};
 use crate::store::PageState;
 
-/// How many fixes that keep the promise are shown at first.
-const HOLDING_SHOWN: usize = 3;
-/// How many of the others are.
-const FAILING_SHOWN: usize = 2;
-/// How many words the rows may have that are shown at first: those that keep the promise, and all together. Each group shows
-/// at least one row.
-const WORDS_SHOWN: [usize; 2] = [58, 76];
-/// How the visitor's run differs from that of a list.
+/// How many rows are shown before the user expands a group: of the fixes that keep the promise, and of those that don't.
+const HOLDING_ROWS_SHOWN: usize = 3;
+const FAILING_ROWS_SHOWN: usize = 2;
+
+/// How many words those rows may have: in the first group, and in all groups together. Each group still shows at least one row.
+const HOLDING_WORDS_MAX: usize = 58;
+const TOTAL_WORDS_MAX: usize = 76;
+
+/// Which fix the open run has, compared with the run in which the search started.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum InForce {
-    /// It does not.
+    /// The two runs are the same.
     NoFix,
-    /// By the fix with this number.
+    /// The open run has the fix with this number.
     Fix(usize),
 }
 
-/// One of the parts of the list.
+/// A collapsible section of the list.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct FixGroup {
-    /// Its rows.
+    /// All rows.
     pub rows: Vec<FixRow>,
-    /// How many of them are shown at first.
+    /// How many rows are shown before the user expands the group.
     pub shown: usize,
 }
 
 impl FixGroup {
-    fn of(rows: Vec<FixRow>, rows_max: usize, words_max: usize) -> FixGroup {
-        let fits = |count: &usize| rows[..*count].iter().map(words).sum::<usize>() <= words_max;
-        let most = rows_max.min(rows.len());
-        let shown = (1..=most).rfind(fits).unwrap_or(most.min(1));
-        FixGroup { rows, shown }
+    fn new(rows: Vec<FixRow>, rows_max: usize, words_max: usize) -> FixGroup {
+        let fits =
+            |count: &usize| rows[..*count].iter().map(word_count).sum::<usize>() <= words_max;
+        let count_max = rows_max.min(rows.len());
+        let shown_count = (1..=count_max).rfind(fits).unwrap_or(count_max.min(1));
+        FixGroup {
+            rows,
+            shown: shown_count,
+        }
     }
 }
 
 impl Job {
     /// The fixes that keep the promise, those that do not, and those with which this story no longer tests it.
     ///
-    /// Rows come only when their order is final, so none moves under a finger: first the advice, and at the end the others.
+    /// Rows appear only when their order is final, so none moves under a finger: first the advised fixes, and at the end the others.
     pub fn groups(&self) -> [FixGroup; 3] {
-        let is_going = self.progress() == WorkProgress::Going;
-        if is_going && !self.work().is_decided() {
+        let is_running = self.progress() == WorkProgress::Going;
+        if is_running && !self.work().is_decided() {
             return Default::default();
         }
         let (mut holding, mut rest): (Vec<_>, Vec<_>) =
             self.rows().into_iter().partition(|row| row.is_advised);
-        let advised = holding.len();
-        if is_going {
+        let advised_count = holding.len();
+        if is_running {
             rest.clear();
         }
-        let helping = rest.partition_point(|row| row.finding <= Finding::Unproven);
-        holding.extend(rest.drain(..helping));
-        let holding = FixGroup::of(holding, HOLDING_SHOWN.min(advised), WORDS_SHOWN[0]);
-        let used: usize = holding.rows[..holding.shown].iter().map(words).sum();
+        // Rows are sorted by their finding, from best to worst.
+        let other_holding_count = rest.partition_point(|row| row.finding <= Finding::Unproven);
+        holding.extend(rest.drain(..other_holding_count));
+        let holding = FixGroup::new(
+            holding,
+            HOLDING_ROWS_SHOWN.min(advised_count),
+            HOLDING_WORDS_MAX,
+        );
+        let words_used: usize = holding.rows[..holding.shown].iter().map(word_count).sum();
         let untested = FixGroup {
             rows: rest.split_off(rest.partition_point(|row| row.finding < Finding::Untested)),
             shown: 0,
         };
-        let failing = FixGroup::of(rest, FAILING_SHOWN, WORDS_SHOWN[1].saturating_sub(used));
+        let failing = FixGroup::new(
+            rest,
+            FAILING_ROWS_SHOWN,
+            TOTAL_WORDS_MAX.saturating_sub(words_used),
+        );
         [holding, failing, untested]
     }
 
-    /// All rows. If the run is like no real system, a row says how a well-known one has its fix.
+    /// All rows. If the run's settings are those of no real system, each row says how to set its fix in a well-known one.
     fn rows(&self) -> Vec<FixRow> {
         let mut rows = narration::fix_rows(self.work());
         let (scenario, _) = self.subject();
         if !self.work().has_real_system() {
-            let example = RealSystem::named(scenario, best_known(scenario.structure.kind).1)
-                .keeping(self.work().promise());
+            let (_, preset_id) = best_known(scenario.structure.kind);
+            let system = RealSystem::named(scenario, preset_id).keeping(self.work().promise());
             for row in &mut rows {
-                let said = example.says_of(self.work().fix(row.number)).into_iter();
-                let said = said.filter(|it| it.how.is_some());
-                row.how = said.map(|it| it.to_string()).collect();
+                let equivalents = system.says_of(self.work().fix(row.number)).into_iter();
+                let with_setting = equivalents.filter(|equivalent| equivalent.how.is_some());
+                row.how = with_setting
+                    .map(|equivalent| equivalent.to_string())
+                    .collect();
             }
         }
         rows
     }
 
-    /// How the visitor's run differs from that of the search; `None` if the list is not about it.
-    pub fn in_force(&self, store: &PageState) -> Option<InForce> {
-        if self.is_about(&store.scenario, store.seed) {
+    /// Which fix the open run has. `None` if it differs from the searched run in any other way, so that the list does not apply.
+    pub fn in_force(&self, state: &PageState) -> Option<InForce> {
+        if self.is_about(&state.scenario, state.seed) {
             return Some(InForce::NoFix);
         }
-        if let Some(current) = store.playground() {
+        if let Some(current) = state.playground() {
             let numbers = self
                 .work()
                 .tried()
@@ -109,68 +125,76 @@ impl Job {
                 .find(|number| self.playground_with(*number).as_ref() == Some(current))?;
             return Some(number.map_or(InForce::NoFix, InForce::Fix));
         }
-        let (plain, seed) = self.subject();
+        let (unfixed, seed) = self.subject();
+        if seed != state.seed {
+            return None;
+        }
+        // The narration and the title change when a fix is applied, so they are not compared.
         let settings = |scenario: &Scenario| {
             let mut document = without_narration(scenario).ok()?.document;
             document["title"].take();
             Some(document)
         };
-        let current = settings(&store.scenario).filter(|_| seed == store.seed)?;
+        let current = settings(&state.scenario)?;
         let is_current = |scenario: &Scenario| settings(scenario).as_ref() == Some(&current);
-        if is_current(plain) {
+        if is_current(unfixed) {
             return Some(InForce::NoFix);
         }
         let mut tried = self.work().tried().into_iter();
         let applied = tried.find(|tried| {
-            let changed = tried.fix.applied_to(plain);
+            let changed = tried.fix.applied_to(unfixed);
             changed.is_ok_and(|changed| is_current(&changed))
         });
         applied.map(|tried| InForce::Fix(tried.number))
     }
 
-    /// Opens the run of the search with the fix of this number, in place of any other fix, or without a fix.
+    /// Opens the searched run with the fix of this number in place of any other fix, or without a fix.
     ///
     /// # Errors
     /// If the fix does not fit the scenario.
     pub fn try_fix(
         &self,
-        store: &PageState,
+        state: &PageState,
         number: Option<usize>,
     ) -> Result<Transition, EditError> {
-        if let Some(open) = store.playground()
+        if let Some(current) = state.playground()
             && let Some(next) = self.playground_with(number)
         {
-            return Ok(apply_click(store, open, Click::Try(next)));
+            return Ok(apply_click(state, current, Click::Try(next)));
         }
         let (scenario, seed) = self.subject();
         let edit = match number {
             Some(number) => story::apply_fix(scenario, seed, self.work().fix(number))?,
-            // If the visitor has been in the run without a fix, this goes back there.
-            None => (store.branches.all().iter())
+            // If the user has been in the run without a fix, this goes back there.
+            None => (state.branches.all().iter())
                 .find(|branch| self.is_about(&branch.scenario, branch.seed))
-                .and_then(|branch| story::go_to_branch(store, branch.id))
-                .unwrap_or_else(|| story::adjust(store, Scenario::clone(scenario))),
+                .and_then(|branch| story::go_to_branch(state, branch.id))
+                .unwrap_or_else(|| story::adjust(state, Scenario::clone(scenario))),
         };
-        Ok(edit.apply(store))
+        Ok(edit.apply(state))
     }
 
     /// The playground of the search, with the fix of this number or without any.
     pub(crate) fn playground_with(&self, number: Option<usize>) -> Option<Playground> {
-        let plain = self.playground.as_ref()?.with_replayable_actions();
+        let unfixed = self.playground.as_ref()?.with_replayable_actions();
         match number {
-            Some(number) => plain.with_fix(self.work().fix(number)).ok(),
-            None => Some(plain),
+            Some(number) => unfixed.with_fix(self.work().fix(number)).ok(),
+            None => Some(unfixed),
         }
     }
 }
 
-/// How many words a row has while it is folded, with its button.
-fn words(row: &FixRow) -> usize {
+/// How many words a collapsed row has, including one for its button.
+fn word_count(row: &FixRow) -> usize {
     let lines = [&row.name, &row.gist].into_iter().chain(row.how.first());
     // Chinese has no spaces, and about two characters for a word.
-    let wide = |word: &str| word.chars().filter(|it| *it >= '\u{3000}').count();
+    let cjk_count = |word: &str| {
+        word.chars()
+            .filter(|character| *character >= '\u{3000}')
+            .count()
+    };
     let words = lines.flat_map(|line| line.split(' '));
-    1 + words.map(|word| 1 + wide(word) / 2).sum::<usize>()
+    1 + words.map(|word| 1 + cjk_count(word) / 2).sum::<usize>()
 }
 
 #[cfg(test)]

@@ -1,10 +1,11 @@
-//! What the page decides without a browser: what each control changes, and which run is the current one.
+//! The web app's state and logic, without browser APIs: what each control changes, and which run is open.
 //!
-//! It has no side effects: a scenario, a run or a time goes in, and a changed scenario or plain data comes out. The
-//! page draws the controls and passes on what visitors do with them.
+//! Nothing here has side effects: a scenario, a run or a time goes in, and a changed scenario or plain data comes out.
+//! The crate `web` draws the controls, and passes on what users do with them.
 
 #![forbid(unsafe_code)]
 
+mod bidi;
 pub mod edit;
 pub mod fix_list;
 pub mod history_report;

@@ -1,12 +1,12 @@
-//! The panel's tab “Settings”: every knob that is not in sight already.
+//! The panel tab "Settings": lists every knob (a control for one setting) that is not on the screen already.
 
 use replication::scenario::{ProtocolKind, Scenario};
 
 use crate::knobs::{self, Board, Knob, KnobGroup, TOLD_IN_SIGHT, with_locks};
 use crate::store::PageState;
 
-/// The knobs whose settings the playground's modes and sliders have.
-const IN_THE_PLAYGROUND: [&str; 8] = [
+/// The knobs whose settings the playground's sidebar already controls, with its modes and sliders.
+const SIDEBAR_KNOB_IDS: [&str; 8] = [
     "entrance",
     "done",
     "copies",
@@ -18,34 +18,42 @@ const IN_THE_PLAYGROUND: [&str; 8] = [
 ];
 
 /// The knobs in the toolbar of a story.
-pub fn in_toolbar(board: &Board) -> Vec<Knob> {
-    let mut told = knobs::story_knobs(board);
-    told.truncate(TOLD_IN_SIGHT);
-    with_locks(board, told)
+pub fn in_toolbar(ctx: &Board) -> Vec<Knob> {
+    let mut featured = knobs::story_knobs(ctx);
+    featured.truncate(TOLD_IN_SIGHT);
+    with_locks(ctx, featured)
 }
 
-/// The groups of the tab, none of them empty. A line is marked if it has another value than in `first`.
-pub fn groups(store: &PageState, board: &Board, first: &Scenario) -> Vec<KnobGroup> {
-    let told = in_toolbar(board);
-    let has_leader = board.scenario.structure.kind != ProtocolKind::Leaderless;
-    let is_in_sight = |id: &str| match (store.shows_survey, store.is_playground()) {
-        // The lag and the traffic stand above the designs. That lag does not apply without a leader.
-        (true, _) => id == "lag" && has_leader || id.starts_with("writes_per_s"),
-        // A chain is none of the modes, so a playground can't be one.
-        (false, true) => IN_THE_PLAYGROUND.contains(&id) || id == "chain",
-        (false, false) => told.iter().any(|knob| knob.id() == Some(id)),
+/// The tab's groups, none of them empty. A line is marked as changed if its value differs from that in `original`.
+pub fn groups(state: &PageState, ctx: &Board, original: &Scenario) -> Vec<KnobGroup> {
+    let featured = in_toolbar(ctx);
+    let has_leader = ctx.scenario.structure.kind != ProtocolKind::Leaderless;
+    let is_on_screen = |id: &str| {
+        if state.shows_survey {
+            // The page Compare has sliders for the lag and the write rate. That lag does not apply without a leader.
+            id == "lag" && has_leader || id.starts_with("writes_per_s")
+        } else if state.is_playground() {
+            // A chain is none of the modes, so a playground can't be one.
+            SIDEBAR_KNOB_IDS.contains(&id) || id == "chain"
+        } else {
+            featured.iter().any(|knob| knob.id() == Some(id))
+        }
     };
-    let before = knobs::groups(knobs::all(&Board::at_start(first)));
-    let before = before.iter().flat_map(|group| &group.lines);
-    let before: Vec<_> = before.filter_map(|line| line.knob.reading()).collect();
-    let mut groups = knobs::groups(with_locks(board, knobs::all(board)));
+    let original_groups = knobs::groups(knobs::all(&Board::at_start(original)));
+    let original_lines = original_groups.iter().flat_map(|group| &group.lines);
+    let original_values: Vec<_> = original_lines
+        .filter_map(|line| line.knob.reading())
+        .collect();
+    let mut groups = knobs::groups(with_locks(ctx, knobs::all(ctx)));
     for KnobGroup { lines, .. } in &mut groups {
-        lines.retain(|line| !line.knob.id().is_some_and(is_in_sight));
+        lines.retain(|line| !line.knob.id().is_some_and(is_on_screen));
         for line in lines {
             line.is_changed = line.knob.reading().is_some_and(|(id, _, value)| {
-                before
+                original_values
                     .iter()
-                    .any(|&(other, _, old)| other == id && old != value)
+                    .any(|&(original_id, _, original_value)| {
+                        original_id == id && original_value != value
+                    })
             });
         }
     }
@@ -53,7 +61,7 @@ pub fn groups(store: &PageState, board: &Board, first: &Scenario) -> Vec<KnobGro
     groups
 }
 
-/// Whether each word of a query is in one of these texts. Capitals don't matter.
+/// Whether each word of a query is in one of these texts, ignoring case.
 pub fn is_found(query: &str, texts: &[&str]) -> bool {
     let texts = texts.join("\n").to_lowercase();
     query

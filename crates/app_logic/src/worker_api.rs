@@ -1,4 +1,4 @@
-//! Answers questions about a scenario from outside the page: from its worker, the tests and the benchmarks.
+//! The requests about a single run that the page's worker, the tests and the benchmarks make: fingerprints, trials and timings.
 
 use std::sync::Arc;
 
@@ -59,11 +59,11 @@ impl RunSpec {
 
     /// The fingerprint of the whole run.
     pub fn fingerprint(&self) -> Result<String, String> {
-        let run = to_its_end(self.scenario()?, self.seed);
+        let run = run_to_end(self.scenario()?, self.seed);
         Ok(trace::fingerprint(run.records()))
     }
 
-    /// With 0, the full result of the run. Otherwise a summary of the runs under this many seeds, from this one on.
+    /// If `seeds` is 0, the full result of this run. Otherwise a summary of the runs under that many seeds, from this one on.
     pub fn trial(&self, seeds: u32) -> Result<TaskResult, String> {
         let (scenario, seed) = (self.scenario()?, self.seed);
         Ok(match seeds {
@@ -76,7 +76,7 @@ impl RunSpec {
     pub fn throughput(&self, now_ms: &dyn Fn() -> f64) -> Result<Throughput, String> {
         let scenario = self.scenario()?;
         let began_ms = now_ms();
-        let run = to_its_end(scenario, self.seed);
+        let run = run_to_end(scenario, self.seed);
         let ms = now_ms() - began_ms;
         let records = run.records().iter();
         let delivered = records.filter(|record| record.kind == Kind::Delivered);
@@ -86,7 +86,7 @@ impl RunSpec {
 
     /// Measures this many seeks, to moments that are spread over the whole run.
     pub fn seek_times(&self, seeks: u32, now_ms: &dyn Fn() -> f64) -> Result<SeekTimes, String> {
-        let mut run = to_its_end(self.scenario()?, self.seed);
+        let mut run = run_to_end(self.scenario()?, self.seed);
         let end = run.now().0;
         let mut times_ms: Vec<f64> = Vec::new();
         for number in 0..seeks.max(1) {
@@ -98,18 +98,18 @@ impl RunSpec {
         }
         // No time is negative, so the bits of the floats sort like their values.
         sort_by_key(&mut times_ms, |ms| (0, ms.to_bits()));
-        let rank =
+        let percentile =
             |percent: usize| times_ms[(times_ms.len() * percent).div_ceil(100).saturating_sub(1)];
         Ok(SeekTimes {
-            p50_ms: rank(50),
-            p99_ms: rank(99),
+            p50_ms: percentile(50),
+            p99_ms: percentile(99),
             records: run.records().len() as u32,
             checkpoint_bytes: run.checkpoint_bytes() as u32,
         })
     }
 }
 
-fn to_its_end(scenario: Arc<Scenario>, seed: u64) -> Box<dyn Run> {
+fn run_to_end(scenario: Arc<Scenario>, seed: u64) -> Box<dyn Run> {
     let end = scenario.limits.time;
     let mut run = run::open(scenario, seed);
     run.seek(end);

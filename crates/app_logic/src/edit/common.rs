@@ -12,43 +12,14 @@ use text::tr;
 
 use super::playground::{Click, apply_click, restart_with};
 use super::rebuild::rebuild;
+pub use super::scope::Scope;
 use super::{EditError, Transition, story};
 use crate::knobs::KnobChange;
 use crate::scenario_changes::presets::{fits_in_run, on_its_kind};
 use crate::store::{PageState, SliderId, TriedSetup};
 
-/// A run with more records takes too long to simulate again for each move of a slider.
-const LIVE_PREVIEW_RECORDS_MAX: usize = 20_000;
-
-/// From when on a changed setting applies.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub enum Scope {
-    /// From the cursor on, as an entry of the script. A setting that can't change within a run starts a new run.
-    FromCursor,
-    /// From the start of a new run.
-    WholeRun,
-}
-
-impl Scope {
-    /// The scope that the user expects. At a violation they want to prevent it, and a change from the cursor on is too late.
-    pub fn of(state: &PageState) -> Scope {
-        let stop_reason = state.playback.stop_reason();
-        let is_at_violation = !state.is_exam && state.selected_violation(stop_reason).is_some();
-        if state.is_playground() || state.is_adjusting() || is_at_violation {
-            Scope::WholeRun
-        } else {
-            Scope::FromCursor
-        }
-    }
-
-    /// Whether the picture can follow a slider while it moves. Otherwise the slider applies its value on release.
-    pub fn allows_live_preview(self, state: &PageState) -> bool {
-        let is_short = state
-            .run
-            .with(|run, _| run.records().len() <= LIVE_PREVIEW_RECORDS_MAX);
-        self == Scope::WholeRun && is_short && state.run.is_fully_simulated() && !state.shows_survey
-    }
-}
+/// How many characters of an invalid seed its error message quotes.
+const QUOTED_CHARS_MAX: usize = 40;
 
 /// Applies the change of a knob (a control for one setting), and keeps the current event on the screen.
 ///
@@ -147,7 +118,8 @@ pub fn apply_fix(state: &PageState, fix: &Fix) -> Result<Transition, EditError> 
     Ok(story::apply_fix(&state.scenario, state.seed, fix)?.apply(state))
 }
 
-/// Applies what **Try** offers. In live traffic, a remedy that leaves no extra is remembered, so that it gets a label too.
+/// Applies the remedy that the **Try** button offers: a fix, or another mode. In live traffic, a remedy that only sets the
+/// sliders or the mode leaves no trace in the playground's value, so its name is stored for its label.
 ///
 /// # Errors
 /// If a fix does not fit the scenario.
@@ -181,7 +153,7 @@ pub fn reseed(state: &PageState, typed: &str) -> Result<Transition, EditError> {
     let seed = match typed.trim().parse::<u64>() {
         Ok(seed) if seed <= limits::INTEGER_MAX => seed,
         _ => {
-            let shown: String = typed.chars().take(40).collect();
+            let shown: String = typed.chars().take(QUOTED_CHARS_MAX).collect();
             return Err(EditError(tr!(
                 "Seed {typed} is not allowed. Use a whole number from 0 to {most}.",
                 typed = format!("{shown:?}"),

@@ -34,33 +34,33 @@ pub(super) fn time_of_event(
     anchor: Anchor,
     is_playing: bool,
 ) -> Option<SimTime> {
-    let at = simulation.with(|run, _| anchor.position_in(run))?;
+    let event_time = simulation.with(|run, _| anchor.position_in(run))?;
     match simulation.episode() {
-        None => Some(match captioned_moment(simulation, at) {
+        None => Some(match captioned_moment(simulation, event_time) {
             // Playback stops at a caption only if that is still ahead of the cursor.
             Some(captioned) => SimTime(captioned.0 - u64::from(is_playing)),
-            None => at,
+            None => event_time,
         }),
         // Playback stops at a payment's result only if the result is still ahead of the cursor.
         Some(episode) if is_playing => {
             let just_before_result = SimTime(episode.end.0 - 1);
-            Some(at.min(just_before_result))
+            Some(event_time.min(just_before_result))
         }
-        Some(_) => Some(at),
+        Some(_) => Some(event_time),
     }
 }
 
-/// The moment that the author of a figure has described for these settings: the last one up to `held`, or else the first. So an
-/// instruction beside the figure gives its result from wherever the cursor was.
-fn captioned_moment(simulation: &Simulation, held: SimTime) -> Option<SimTime> {
+/// The time of the author's last caption up to `event_time`, or else of the first caption. So an instruction beside an embedded
+/// figure leads to the moment that its caption describes, wherever the cursor was.
+fn captioned_moment(simulation: &Simulation, event_time: SimTime) -> Option<SimTime> {
     simulation.with(|_, index| {
-        let moments = index.captions.iter().map(|(at, _)| *at);
-        let moments = moments.filter(|at| *at > SimTime::ZERO);
-        moments
+        let times = index.captions.iter().map(|(at, _)| *at);
+        let times = times.filter(|at| *at > SimTime::ZERO);
+        times
             .clone()
-            .filter(|at| *at <= held)
+            .filter(|at| *at <= event_time)
             .max()
-            .or(moments.min())
+            .or(times.min())
     })
 }
 

@@ -10,6 +10,8 @@ mod hold;
 pub mod playground;
 pub mod rebuild;
 mod replays;
+mod restart;
+mod scope;
 pub mod story;
 #[cfg(test)]
 mod tests;
@@ -27,11 +29,14 @@ use crate::writing::NamedMoment;
 /// How far live traffic is simulated beyond the cursor during a drag, so that its messages can keep moving.
 const DRAG_LOOK_AHEAD_US: u64 = 500_000;
 
+/// Plays a round of the playground from the start of its payment or its traffic.
+const PLAY_EPISODE: Start = Start::Playing(CursorTarget::EpisodeStart);
+
 /// A request to open another run.
 pub struct Edit {
     /// The run to open.
     pub run: NextRun,
-    /// Where its cursor starts, and whether it plays.
+    /// Where the cursor starts, and whether the run plays.
     pub start: Start,
     /// The slider that made the edit. Consecutive edits by one slider share one undo step.
     pub drag: Option<SliderId>,

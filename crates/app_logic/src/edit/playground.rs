@@ -1,12 +1,11 @@
 //! Edits of the playground: [`apply_click`] maps each of its controls to a [`Transition`].
 //!
 //! The [`Playground`] value holds all its settings, among them:
-//! - the *activity*, which is what the clients do: a single payment, or live traffic;
+//! - the *activity*, which is what the clients do: a single payment, or live traffic, where a *card* shows each promise;
 //! - the *situation*, which is what fails meanwhile, such as the leader.
 //!
 //! A *round* is one scenario that this value generates. An *episode* is the part of a round from the payment to its result.
 
-use std::rc::Rc;
 use std::sync::Arc;
 
 use playback::episode::is_legacy_round;
@@ -23,12 +22,9 @@ use serde_json::Value as Json;
 use text::language::sentences;
 use text::tr;
 
-use super::{CursorTarget, Edit, Start, Transition, replays};
+use super::{CursorTarget, Edit, PLAY_EPISODE, Start, Transition, replays};
+use crate::bidi::as_written;
 use crate::store::{Intent, NewRun, NextRun, Overlay, PageState, PanelTab, RunPicture, SliderId};
-use crate::texts::bidi::as_written;
-
-/// Plays a round from the start of its episode.
-pub(super) const PLAY_EPISODE: Start = Start::Playing(CursorTarget::EpisodeStart);
 
 /// The use of a control in the playground. A [`Mode`] argument is the replication mode to switch to at the same time.
 #[derive(Clone, Debug)]
@@ -41,9 +37,9 @@ pub enum Click {
     Situation(Situation, Mode),
     /// Moves one of the sidebar's sliders to a position, and keeps the current event on the screen.
     Slide(Parameter, u32),
-    /// Lets a slider go. If a payment can go wrong with its settings, it gets a seed with which it does.
+    /// Releases a slider. If a payment can go wrong with its settings, it gets a seed with which it does.
     Release,
-    /// A cell of the table of modes. It plays the case whose result it shows.
+    /// Plays the case behind a cell of the table of modes, whose rows are modes and whose columns are questions.
     Cell(Mode, Question),
     /// Replaces the playground's value after a change in the panel, possibly by a slider, and keeps the current event on the screen.
     Adjust(Playground, Option<SliderId>),
@@ -53,9 +49,9 @@ pub enum Click {
     Intervene(Vec<Action>),
     /// Shows a violation of a promise. If a payment has none in this mode, a dialog offers another mode.
     ShowViolation(Promise, Mode),
-    /// A card of live traffic. It chooses its promise, and replays a violation if it was chosen already.
+    /// Selects a promise's card in live traffic. If that card was selected already, replays a violation.
     Card(Promise),
-    /// Opens Why in live traffic: at the violation with this index, or else at one of the chosen promise.
+    /// Opens the panel tab "Why" in live traffic: at the violation with this index, or else at one of the chosen promise.
     Why(Option<usize>),
     /// Slowly replays the violation with this index, in live traffic.
     Replay(usize),
@@ -74,12 +70,12 @@ impl Click {
 
 /// The transition for a click. `playground` is the value of the open round.
 pub fn apply_click(state: &PageState, playground: &Playground, click: Click) -> Transition {
-    // Each click is about the visitor's own round, unless it points at the example that they are looking at.
+    // An example from another round may be on the screen. Unless the click is about that example, first return to the user's round.
     if state.own_round.is_some() && !matches!(click, Click::Replay(_) | Click::Why(Some(_))) {
-        let back = Edit::new(NextRun::OwnRound, Start::Hold).apply(state).state;
-        back.run.simulate_to_end();
-        back.run.seek(state.traffic_time());
-        return apply_click(&back, playground, click);
+        let restored = Edit::new(NextRun::OwnRound, Start::Hold).apply(state).state;
+        restored.run.simulate_to_end();
+        restored.run.seek(state.traffic_time());
+        return apply_click(&restored, playground, click);
     }
     let round = OpenRound { state, playground };
     match playground.activity() {
@@ -106,7 +102,7 @@ pub fn next_round(state: &PageState) -> Option<Transition> {
     if state.run.end_reason().is_none() || state.run.now() <= WARM_UP {
         return None;
     }
-    let run = new_round(
+    let run = NewRun::round(
         state.branches.current().name.clone(),
         playground.next_round(),
     );
@@ -128,7 +124,7 @@ impl OpenRound<'_> {
             // Live traffic is already open, so its button only resumes it.
             Click::Activity(PlaygroundScene::Live, _) | Click::Resume => self.resume_traffic(),
             Click::Activity(scene, mode) => self.play_scene(scene, mode),
-            // Its result is from a payment, which a figure with only some controls could not leave again.
+            // This situation needs a payment, and an embedded figure with only some controls could not return to live traffic.
             Click::Situation(Situation::TwoPay, _) if self.state.selection.controls.is_some() => {
                 self.stay()
             }
@@ -182,7 +178,7 @@ impl OpenRound<'_> {
     fn edit(&self, next: Playground, start: Start, notice: Option<String>) -> Edit {
         let previous = self.playground;
         let details = sentences(&[notice.unwrap_or_default(), undone_notice(previous, &next)]);
-        let mut run = new_round(String::new(), next.clone());
+        let mut run = NewRun::round(String::new(), next.clone());
         run.name = if next.scene() != previous.scene() {
             scene_name(next.scene()).to_owned()
         } else if next.situation() != previous.situation() {
@@ -224,7 +220,8 @@ impl OpenRound<'_> {
         self.play(next.with_worst_seed(&self.state.rates), PLAY_EPISODE, None)
     }
 
-    /// A case stays in the activity if that can show it. Only a payment has two writers of one key.
+    /// Plays the case behind a cell of the table of modes, in the current activity if that can show it. Only a payment has two
+    /// writers of one key.
     fn play_cell(&self, mode: Mode, question: Question) -> Transition {
         let is_live = self.playground.activity() == Activity::Live;
         let settings = self.playground.in_mode(mode);
@@ -256,17 +253,17 @@ impl OpenRound<'_> {
         }
     }
 
-    /// A staged film shows the rate of its promise in live `traffic`, unless only that breaks it in this mode.
+    /// Shows a violation of `promise` in the current payment. Switches to live `traffic` if only that has one in this mode.
     fn play_rate(&self, promise: Promise, traffic: Playground) -> Transition {
-        let film = self
+        let payment = self
             .playground
             .in_mode(traffic.setup.mode)
             .without_actions();
-        if let Some(breaking) = film.with_breaking_seed(promise) {
+        if let Some(breaking) = payment.with_breaking_seed(promise) {
             return self.play(breaking, PLAY_EPISODE, None);
         }
         if self.state.rates.example(&traffic, promise).is_none() {
-            return self.play(film, PLAY_EPISODE, None);
+            return self.play(payment, PLAY_EPISODE, None);
         }
         let notice = tr!("This film can’t show it, so you are now in Live traffic.");
         let mut transition = self.play(traffic, PLAY_EPISODE, Some(notice.to_owned()));
@@ -359,7 +356,7 @@ impl OpenRound<'_> {
         }
     }
 
-    /// Continues the drag, so that Back undoes both.
+    /// Switches to the seed with the worst result. This continues the last drag, so that Back undoes both.
     fn show_worst_result(&self) -> Transition {
         let Some(drag) = self.state.last_slider() else {
             return self.stay();
@@ -437,15 +434,6 @@ impl OpenRound<'_> {
             transition.state = transition.state.after(Intent::Play(None));
         }
         transition
-    }
-}
-
-pub(super) fn new_round(name: String, playground: Playground) -> NewRun {
-    NewRun {
-        name,
-        scenario: Arc::new(playground.scenario()),
-        seed: playground.seed,
-        playground: Some(Rc::new(playground)),
     }
 }
 

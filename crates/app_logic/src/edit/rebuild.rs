@@ -8,9 +8,9 @@ use text::language::sentences;
 use text::trn;
 
 use super::Edit;
-use super::story::{restart, without_narration};
+use super::restart::{restart, without_narration};
 use crate::scenario_changes::reshape::{
-    delays_words, with_delays_of, with_replicas_of, with_script_of,
+    changed_delays_notice, with_delays_of, with_replicas_of, with_script_of,
 };
 use crate::store::PageState;
 
@@ -40,10 +40,9 @@ pub fn rebuild(state: &PageState, build: Rebuild<'_>) -> Result<Edit, ScenarioEr
         }
         rebuilt = with_delays_of(earlier, rebuilt);
     }
-    let changed_delays_notice = delays_words(&current, &rebuilt).unwrap_or_default();
     let details = sentences(&[
         dropped_entries_notice(&current, &rebuilt),
-        changed_delays_notice,
+        changed_delays_notice(&current, &rebuilt).unwrap_or_default(),
     ]);
     let mut edit = restart(state, rebuilt, state.seed);
     edit.notice.details = details;

@@ -4,7 +4,7 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use narration::quantity::timestamp;
-use playground::{is_round, start_of};
+use playground::is_round;
 use replication::fixes::Fix;
 use replication::primitives::time::SimTime;
 use replication::scenario::{Scenario, ScenarioError};
@@ -12,12 +12,14 @@ use serde_json::{Map, Value as Json, json};
 use text::language::is_translating;
 use text::tr;
 
-use super::common::Scope;
 use super::rebuild::rebuild;
+use super::restart::restart;
+pub use super::restart::without_narration;
+use super::scope::Scope;
 use super::{CursorTarget, Edit, EditError, Start, Transition};
+use crate::bidi::as_written;
 use crate::knobs::{KnobChange, change_name};
 use crate::store::{Comparison, Intent, NewRun, NewStory, NextRun, PageState, SecondRun, SliderId};
-use crate::texts::bidi::as_written;
 
 /// Opens another story, and forgets the runs of the current one. `text` is the source of `scenario`.
 pub fn load(scenario: Arc<Scenario>, text: Rc<str>, target: CursorTarget) -> Edit {
@@ -30,7 +32,8 @@ pub fn load(scenario: Arc<Scenario>, text: Rc<str>, target: CursorTarget) -> Edi
     Edit::new(NextRun::Story(story), Start::Paused(target))
 }
 
-/// Applies the change of a knob (a control for one setting): as an entry of the script if `scope` and the cursor allow it, or else in a new run.
+/// Applies the change of a knob (a control for one setting): as an entry of the script if `scope` and the cursor allow it,
+/// or else in a new run.
 ///
 /// # Errors
 /// If the scenario rejects the change.
@@ -55,7 +58,7 @@ pub fn change_setting(
 fn change_from_cursor(state: &PageState, changes: &[(String, Json)]) -> Result<Edit, EditError> {
     let values: Map<String, Json> = changes.iter().cloned().collect();
     let mut edit = intervene(state, &[json!({ "set": values })])?;
-    // `scene` has names for common changes. After any other, the branch is named after the knob's label.
+    // `narration` has names for common changes. After any other, the branch is named after the knob's label.
     let seeds = (state.seed, state.seed);
     if let NextRun::Fork(run, at) = &mut edit.run
         && !narration::is_named(&state.scenario, &run.scenario, seeds)
@@ -77,11 +80,13 @@ pub(crate) fn with_change(
     change: &KnobChange,
 ) -> Result<Scenario, ScenarioError> {
     match change {
-        // `Renew` is a `Set` of settings that can't change within a run.
-        KnobChange::Set(changes) | KnobChange::Renew(changes) => with_values(scenario, changes),
+        // `SetAndRestart` is a `Set` of settings that can't change within a run.
+        KnobChange::Set(changes) | KnobChange::SetAndRestart(changes) => {
+            with_values(scenario, changes)
+        }
         // A change of structure, such as of the protocol or the number of replicas.
         KnobChange::Reshape(reshape) => {
-            let reshaped_json = reshape.of(scenario);
+            let reshaped_json = reshape.apply_to(scenario);
             Scenario::from_document(reshaped_json)
         }
     }
@@ -159,16 +164,6 @@ pub fn reseed(state: &PageState, seed: u64) -> Edit {
     restart(state, Scenario::clone(&state.scenario), seed)
 }
 
-/// Opens a new run, paused at its start.
-pub(super) fn restart(state: &PageState, scenario: Scenario, seed: u64) -> Edit {
-    let name = change_name(&state.scenario, &scenario, (state.seed, seed));
-    let start = Start::Paused(CursorTarget::At(start_of(&scenario)));
-    let run = NewRun::new(name, Arc::new(scenario), seed);
-    let mut edit = Edit::new(NextRun::Child(run), start);
-    edit.notice.says_restarted = true;
-    edit
-}
-
 /// Runs a scenario with a fix, and keeps the current event on the screen.
 ///
 /// # Errors
@@ -230,19 +225,4 @@ pub fn continue_in_second_run(state: &PageState) -> Option<Transition> {
 pub fn go_to_branch(state: &PageState, id: u32) -> Option<Edit> {
     let target = CursorTarget::LeftAt(state.branches.get(id)?.cursor);
     Some(Edit::new(NextRun::Branch(id), Start::Paused(target)))
-}
-
-/// The scenario without its introduction, narration and expected verdicts, which all describe the unchanged run.
-///
-/// # Errors
-/// Never in practice: these fields are optional.
-pub fn without_narration(scenario: &Scenario) -> Result<Scenario, ScenarioError> {
-    let mut stripped = scenario.with_all([
-        ("/story", json!("")),
-        ("/narration", json!([])),
-        ("/expect", json!({})),
-    ])?;
-    stripped.remove_step_lines();
-    stripped.about = run_index::declared_promises(scenario);
-    Ok(stripped)
 }

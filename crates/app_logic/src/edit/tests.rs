@@ -128,7 +128,7 @@ fn returning_to_a_protocol_restores_its_replicas() {
         Reshape::Kind(ProtocolKind::SingleLeader),
         Reshape::Regions(2, 3),
     ] {
-        scenario = Scenario::from_document(shape.of(&scenario)).unwrap();
+        scenario = Scenario::from_document(shape.apply_to(&scenario)).unwrap();
     }
     let first = PageState::open(Arc::new(scenario), 1, "".into());
     let postgres = with_preset(&first, "postgresql-any-1");

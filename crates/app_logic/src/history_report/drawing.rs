@@ -1,4 +1,6 @@
-//! The operations of a proof as bars over time. Places are in percent of the width, so a drawing fits a phone too.
+//! Draws the operations that prove a verdict as bars over time, with one lane for each session (client).
+//!
+//! Horizontal positions are in percent of the width, so a drawing fits a phone too.
 
 use history::{Action, History, Operation};
 use scene::shapes::geometry::{Point, Rect, path};
@@ -7,17 +9,16 @@ use scene::shapes::tone::Hue;
 use scene::{Form, Shape};
 use serde::{Deserialize, Serialize};
 
-/// The width that a small phone has for a drawing, in pixels.
-const WIDTH_MIN: f64 = 280.0;
-/// How wide a character is, in pixels.
-const CHARACTER: f64 = 7.6;
-/// The least room between the words of two bars, in pixels.
-const GAP: f64 = 8.0;
-/// How many characters the name of a session and the words of a bar have at most.
-const NAME_CHARS: usize = 16;
-const WORDS_CHARS: usize = 42;
-/// The least room for each numbered point of an order, in pixels.
-const POINT: f64 = 26.0;
+/// The width that a small phone has for a drawing.
+const WIDTH_MIN_PX: f64 = 280.0;
+const CHAR_WIDTH_PX: f64 = 7.6;
+/// The space between two bars in one row, including their labels.
+const GAP_MIN_PX: f64 = 8.0;
+/// The length limits for a session's name and for a bar's label.
+const NAME_CHARS_MAX: usize = 16;
+const LABEL_CHARS_MAX: usize = 42;
+/// The space that each numbered point of an order needs.
+const POINT_WIDTH_MIN_PX: f64 = 26.0;
 
 /// The height of a row of bars, in pixels.
 pub const ROW_HEIGHT: f64 = 46.0;
@@ -26,11 +27,11 @@ const BAR_MIDDLE_Y: f64 = 32.0;
 /// Operations as bars over time.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Drawing {
-    /// The same in words.
+    /// A text alternative, for screen readers.
     pub words: String,
-    /// The least width at which all words have room, in pixels.
+    /// The smallest width at which all labels fit, in pixels.
     pub width_min: usize,
-    /// What the direction from left to right means.
+    /// The label of the horizontal axis.
     pub axis: String,
     /// A lane for each session.
     pub lanes: Vec<SessionLane>,
@@ -39,32 +40,32 @@ pub struct Drawing {
 /// The operations of a session.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct SessionLane {
-    /// Its name.
+    /// The session's name.
     pub name: String,
-    /// Its operations. Where two would touch, the second one is in another row.
+    /// The session's operations. Where two would touch, the second one is in another row.
     pub rows: Vec<Vec<JudgedOperation>>,
 }
 
-/// An operation.
+/// The bar for one operation.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct JudgedOperation {
-    /// The number of its line, or its place in an order, from 1.
+    /// The number on the bar: the operation's line in the file, or its position in an order. Both count from 1.
     pub line: usize,
-    /// In an order: where it takes effect, in percent.
+    /// In the drawing of an order: where the operation takes effect, in percent.
     pub point: Option<f64>,
-    /// Its left edge, in percent.
+    /// The left edge, in percent.
     pub from: f64,
-    /// Its right edge, in percent.
+    /// The right edge, in percent.
     pub to: f64,
-    /// Whether its outcome is unknown, so that it has no end.
+    /// Whether the outcome is unknown, so that the bar has no end.
     pub is_open: bool,
-    /// Whether it writes.
+    /// Whether the operation is a write.
     pub writes: bool,
-    /// The number of its value's colour.
+    /// The index of its value's colour.
     pub hue: usize,
-    /// What it did.
+    /// The label, which says what the operation did.
     pub words: String,
-    /// Whether the words end with the bar, because there is more room on its left. If not, they begin with it.
+    /// Whether the label is aligned with the bar's right edge, because there is more space on the left.
     pub has_words_at_end: bool,
 }
 
@@ -79,10 +80,10 @@ pub fn row_shapes(row: &[JudgedOperation], width: f64) -> Vec<Shape> {
 }
 
 impl JudgedOperation {
-    /// Its bar, its words above that, and its number.
+    /// The bar, the label above it, and the number.
     fn shapes(&self, width: f64) -> Vec<Shape> {
         let x = |percent: f64| percent * width / 100.0;
-        let (words_x, anchor, number_inset) = if self.has_words_at_end {
+        let (label_x, anchor, number_inset) = if self.has_words_at_end {
             (x(self.to), TextAnchor::End, -6.0)
         } else {
             (x(self.from), TextAnchor::Start, 6.0)
@@ -95,13 +96,13 @@ impl JudgedOperation {
             x(self.to - self.from),
             20.0,
         );
-        let words = Form::Text(Point::new(words_x, 16.0), anchor, 14.0, self.words.clone());
+        let label = Form::Text(Point::new(label_x, 16.0), anchor, 14.0, self.words.clone());
         let mut shapes = vec![
             Shape::new(
                 format!("proof-bar v{}{open}{writes}", self.hue),
                 Form::Rect(bar, 5.0),
             ),
-            Shape::new("bar-label", words),
+            Shape::new("bar-label", label),
         ];
         let number = |x, anchor| {
             Form::Text(
@@ -116,35 +117,35 @@ impl JudgedOperation {
                 Shape::new("point", Form::Circle(Point::new(x, BAR_MIDDLE_Y), 10.0)),
                 Shape::new("number step", number(x, TextAnchor::Middle)),
             ]),
-            None => shapes.push(Shape::new("number", number(words_x + number_inset, anchor))),
+            None => shapes.push(Shape::new("number", number(label_x + number_inset, anchor))),
         }
         shapes
     }
 
-    fn words_width(&self) -> f64 {
-        self.words.chars().count() as f64 * CHARACTER
+    fn label_width(&self) -> f64 {
+        self.words.chars().count() as f64 * CHAR_WIDTH_PX
     }
 
-    /// The width of a drawing in which the words just reach the edge, in pixels.
-    fn needs(&self) -> f64 {
-        self.words_width() * 100.0 / self.to.max(100.0 - self.from)
+    /// The width of a drawing in which the label just reaches the edge, in pixels.
+    fn required_width(&self) -> f64 {
+        self.label_width() * 100.0 / self.to.max(100.0 - self.from)
     }
 
-    /// From where to where the bar and its words reach in a drawing of this width, in pixels.
-    fn reach(&self, width: f64) -> (f64, f64) {
-        let [from, to] = [self.from, self.to].map(|at| at * width / 100.0);
+    /// The left and right edges of the bar together with its label, in pixels, in a drawing of this width.
+    fn extent(&self, width: f64) -> (f64, f64) {
+        let [from, to] = [self.from, self.to].map(|percent| percent * width / 100.0);
         if self.has_words_at_end {
-            (from.min(to - self.words_width()), to)
+            (from.min(to - self.label_width()), to)
         } else {
-            (from, to.max(from + self.words_width()))
+            (from, to.max(from + self.label_width()))
         }
     }
 }
 
-/// Draws these lines of a history, which prove that the promise of this title is broken.
-pub fn drawing(history: &History, proof: &[u32], title: &str) -> Drawing {
+/// Draws the operations on the lines in `proof`, which show that the promise with this title is broken.
+pub fn draw_proof(history: &History, proof: &[u32], title: &str) -> Drawing {
     let picture = history::picture(history, proof);
-    let told = picture.bars.iter().map(|bar| {
+    let descriptions = picture.bars.iter().map(|bar| {
         if history.is_of_a_course() {
             describe_bar(&picture, bar)
         } else {
@@ -156,42 +157,42 @@ pub fn drawing(history: &History, proof: &[u32], title: &str) -> Drawing {
     } else {
         ("of each session", "each session’s order →")
     };
-    let words = format!(
+    let alt_text = format!(
         "{title}, the operations {how}: {}",
-        Vec::from_iter(told).join("; ")
+        Vec::from_iter(descriptions).join("; ")
     );
-    arranged(&picture, bars(history, proof), words, axis)
+    arrange_in_lanes(&picture, bars(history, proof), alt_text, axis)
 }
 
-/// Draws an order that proves that the promise of this title is kept. Each operation has a numbered point where it takes effect.
-/// If real time does not count, the operations are moved until they follow each other.
-pub fn order(history: &History, order: &[u32], is_in_time: bool, title: &str) -> Drawing {
-    let place = |line: u32| order.iter().position(|other| *other == line);
-    let moved = |one: &Operation| {
-        let place = place(one.line)? as u32;
-        let (begins, ends) = if is_in_time {
-            (one.begins, one.ends)
+/// Draws an order of operations that proves that the promise with this title is kept. Each operation has a numbered point where
+/// it takes effect. Unless `is_real_time`, the operations are moved so that they follow each other.
+pub fn draw_order(history: &History, order: &[u32], is_real_time: bool, title: &str) -> Drawing {
+    let position_of = |line: u32| order.iter().position(|other| *other == line);
+    let moved = |operation: &Operation| {
+        let step = position_of(operation.line)? as u32;
+        let (begins, ends) = if is_real_time {
+            (operation.begins, operation.ends)
         } else {
-            (place, Some(place + 1))
+            (step, Some(step + 1))
         };
         Some(Operation {
             begins,
             ends,
-            ..*one
+            ..*operation
         })
     };
     let mut operations: Vec<Operation> = history.operations.iter().filter_map(moved).collect();
-    operations.sort_by_key(|one| one.begins);
-    let part = History {
+    operations.sort_by_key(|operation| operation.begins);
+    let ordered_history = History {
         operations,
         ..history.clone()
     };
-    let mut picture = history::picture(&part, order);
-    picture.bars.sort_by_key(|bar| place(bar.line));
-    let told = Vec::from_iter(picture.bars.iter().map(|bar| describe_bar(&picture, bar)));
-    let mut bars = bars(&part, order);
-    bars.sort_by_key(|(_, bar)| place(bar.line as u32));
-    // Each takes effect as early as it can. Those that could do so at the same moment share the room up to the next edge.
+    let mut picture = history::picture(&ordered_history, order);
+    picture.bars.sort_by_key(|bar| position_of(bar.line));
+    let descriptions = Vec::from_iter(picture.bars.iter().map(|bar| describe_bar(&picture, bar)));
+    let mut bars = bars(&ordered_history, order);
+    bars.sort_by_key(|(_, bar)| position_of(bar.line as u32));
+    // Each operation takes effect as early as it can. Those that could do so at the same moment share the space up to the next edge.
     let mut edges: Vec<f64> = bars
         .iter()
         .flat_map(|(_, bar)| [bar.from, bar.to])
@@ -201,31 +202,33 @@ pub fn order(history: &History, order: &[u32], is_in_time: bool, title: &str) ->
     for (_, bar) in &mut bars {
         earliest = earliest.max(bar.from);
         bar.point = Some(earliest);
-        bar.line = place(bar.line as u32).map_or(0, |place| place + 1);
+        bar.line = position_of(bar.line as u32).map_or(0, |index| index + 1);
     }
-    for together in bars.chunk_by_mut(|one, next| one.1.point == next.1.point) {
-        let from = together[0].1.point.unwrap_or_default();
+    for simultaneous in bars.chunk_by_mut(|(_, bar), (_, next)| bar.point == next.point) {
+        let from = simultaneous[0].1.point.unwrap_or_default();
         let to = edges.iter().find(|edge| **edge > from).unwrap_or(&from);
-        let room = (to - from) / together.len() as f64;
-        for (before, (_, bar)) in together.iter_mut().enumerate() {
-            bar.point = Some(bar.to.min(from + room * (before as f64 + 0.5)));
+        let spacing = (to - from) / simultaneous.len() as f64;
+        for (index, (_, bar)) in simultaneous.iter_mut().enumerate() {
+            bar.point = Some(bar.to.min(from + spacing * (index as f64 + 0.5)));
         }
     }
-    let words = format!(
+    let alt_text = format!(
         "{title}, the order that proves it: {}",
-        told.join("; then ")
+        descriptions.join("; then ")
     );
-    let mut drawing = arranged(
+    let mut drawing = arrange_in_lanes(
         &picture,
         bars,
-        words,
-        if is_in_time {
+        alt_text,
+        if is_real_time {
             "time →"
         } else {
             "one order →"
         },
     );
-    drawing.width_min = drawing.width_min.max((POINT * order.len() as f64) as usize);
+    drawing.width_min = drawing
+        .width_min
+        .max((POINT_WIDTH_MIN_PX * order.len() as f64) as usize);
     drawing
 }
 
@@ -238,25 +241,25 @@ fn describe_bar(picture: &history::Picture, bar: &history::Bar) -> String {
     format!("{}: {}{open}", picture.lanes[bar.lane], bar.words)
 }
 
-/// Puts the bars into the lanes of their picture.
-fn arranged(
+/// Puts each bar into its lane, in the first row where it touches no other bar.
+fn arrange_in_lanes(
     picture: &history::Picture,
     bars: Vec<(usize, JudgedOperation)>,
-    words: String,
+    alt_text: String,
     axis: &str,
 ) -> Drawing {
-    let needs = bars.iter().map(|(_, bar)| bar.needs());
-    let width = needs.fold(WIDTH_MIN, f64::max);
+    let widths = bars.iter().map(|(_, bar)| bar.required_width());
+    let width = widths.fold(WIDTH_MIN_PX, f64::max);
     let lanes = picture.lanes.iter().map(|name| SessionLane {
-        name: text::phrase::cut(name, NAME_CHARS),
+        name: text::phrase::cut(name, NAME_CHARS_MAX),
         rows: Vec::new(),
     });
     let mut lanes: Vec<SessionLane> = lanes.collect();
     for (lane, bar) in bars {
-        let (from, to) = bar.reach(width);
+        let (from, to) = bar.extent(width);
         let is_clear = |other: &JudgedOperation| {
-            let other = other.reach(width);
-            other.1 + GAP <= from || to + GAP <= other.0
+            let (other_from, other_to) = other.extent(width);
+            other_to + GAP_MIN_PX <= from || to + GAP_MIN_PX <= other_from
         };
         let rows = &mut lanes[lane].rows;
         match rows.iter_mut().find(|row| row.iter().all(is_clear)) {
@@ -265,20 +268,20 @@ fn arranged(
         }
     }
     Drawing {
-        words,
+        words: alt_text,
         axis: axis.to_owned(),
         width_min: width.ceil() as usize,
         lanes,
     }
 }
 
-/// The bars, each with the number of its lane.
+/// The bars for the operations on these lines, each with the index of its lane.
 fn bars(history: &History, proof: &[u32]) -> Vec<(usize, JudgedOperation)> {
-    let picture = history::short_picture(history, proof, WORDS_CHARS);
+    let picture = history::short_picture(history, proof, LABEL_CHARS_MAX);
     // An open bar goes on after all others have ended.
     let has_open = picture.bars.iter().any(|bar| bar.to.is_none());
     let columns = picture.columns + usize::from(has_open);
-    let at = |column: usize| column as f64 * 100.0 / columns as f64;
+    let percent_at = |column: usize| column as f64 * 100.0 / columns as f64;
     let operations = history.operations.iter();
     let operations = operations.filter(|operation| proof.contains(&operation.line));
     let mut values = Vec::new();
@@ -289,8 +292,8 @@ fn bars(history: &History, proof: &[u32]) -> Vec<(usize, JudgedOperation)> {
             Action::Read(value) | Action::NoSwap(value) => (value, false),
         };
         let value = (operation.key, value);
-        let known = values.iter().position(|other| *other == value);
-        let hue = known.unwrap_or_else(|| {
+        let known_index = values.iter().position(|other| *other == value);
+        let hue = known_index.unwrap_or_else(|| {
             values.push(value);
             values.len() - 1
         });
@@ -298,8 +301,8 @@ fn bars(history: &History, proof: &[u32]) -> Vec<(usize, JudgedOperation)> {
         let drawn = JudgedOperation {
             line: bar.line as usize,
             point: None,
-            from: at(from),
-            to: at(to),
+            from: percent_at(from),
+            to: percent_at(to),
             is_open: bar.to.is_none(),
             writes,
             hue: hue % Hue::COUNT as usize,

@@ -1,10 +1,10 @@
-//! The histories of the library's index, which an address can open.
+//! The built-in example histories, which a URL can open. `build.rs` lists them from `web/stories/index.json`.
 
-/// A history like those that courses teach with.
+/// A small history, like those in textbooks and courses.
 pub struct Example {
-    /// The name of its file, and its address after `#history=`.
+    /// The file's name, which is also its URL after `#history=`.
     pub name: &'static str,
-    /// What it shows.
+    /// What the example shows.
     pub title: &'static str,
     /// The history.
     pub text: &'static str,
@@ -19,7 +19,7 @@ macro_rules! examples {
             text: include_str!(concat!(env!("CARGO_MANIFEST_DIR"), "/../../histories/", $name, ".txt")),
         },)*];
 
-        /// Their names alone, so that the first part of the page needs none of their texts.
+        /// Only the names, so that the page's initial download needs none of the texts.
         pub const EXAMPLE_NAMES: &[&str] = &[$($name,)*];
     };
 }

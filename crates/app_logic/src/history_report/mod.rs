@@ -1,6 +1,6 @@
-//! What the page says about a history that was judged.
+//! Checks a history (a log of reads and writes) against each consistency promise, and builds the report for the history page.
 //!
-//! It is plain data: a worker judges the history, and the page draws the result.
+//! The report is plain data: a worker computes it, and the page draws it. The checker itself is the crate `history`.
 
 mod drawing;
 mod examples;
@@ -9,15 +9,15 @@ use history::{Budget, Consistency, History, Report, Verdict};
 use serde::{Deserialize, Serialize};
 use text::file::{self, Unreadable};
 
-use drawing::drawing;
 pub use drawing::{Drawing, JudgedOperation, ROW_HEIGHT, SessionLane, row_shapes};
+use drawing::{draw_order, draw_proof};
 pub use examples::{EXAMPLE_NAMES, EXAMPLES, Example, example};
 
-/// The largest file that the page takes, in bytes. The command line takes more.
+/// The largest file that the page accepts, in bytes. The CLI accepts more.
 pub const FILE_BYTES_MAX: usize = 32 << 20;
 
-/// The most steps for one promise: about half a second. The command line does more.
-const STEPS: u64 = 40_000_000;
+/// The checker's budget for one promise: about half a second. The CLI has a larger one.
+const SEARCH_STEPS_MAX: u64 = 40_000_000;
 
 /// How many operations of an order are drawn.
 const ORDER_MAX: usize = 16;
@@ -25,14 +25,14 @@ const ORDER_MAX: usize = 16;
 /// How many characters of a line a proof shows.
 const LINE_CHARS_MAX: usize = 2000;
 
-/// A history that was judged.
+/// The report on a history.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Judged {
     /// The verdict on the whole history, in a few words.
     pub headline: String,
-    /// How much was judged, in a sentence or two. Each further line is a warning.
+    /// A summary of what was checked, in a sentence or two. Each further line is a warning.
     pub said: String,
-    /// Whether there is a warning.
+    /// Whether the summary has a warning.
     pub is_doubted: bool,
     /// The verdict on each promise.
     pub rows: Vec<VerdictRow>,
@@ -43,17 +43,17 @@ pub struct Judged {
 pub struct VerdictRow {
     /// `yes`, `no` or `unknown`.
     pub verdict: String,
-    /// The sign for the verdict.
+    /// The verdict as a symbol, such as ✓.
     pub mark: String,
     /// What the promise is called.
     pub title: String,
-    /// The verdict in words.
+    /// The verdict as a phrase, such as "kept" or "not tested".
     pub state: String,
     /// What the promise means.
     pub meaning: String,
-    /// The proof that it is broken.
+    /// The proof that the promise is broken.
     pub proof: Option<Proof>,
-    /// The order that proves that it is kept, unless that of the row before does.
+    /// An order of operations that proves that the promise is kept, unless the row before shows the same one.
     pub order: Option<Proof>,
     /// Further remarks.
     pub notes: Vec<String>,
@@ -62,11 +62,11 @@ pub struct VerdictRow {
 /// The operations that together prove a verdict.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Proof {
-    /// The numbers of their lines, in a sentence.
+    /// A sentence that introduces the proof, such as "Lines 2, 3 prove it together."
     pub said: String,
     /// The operations over time.
     pub drawing: Drawing,
-    /// The first of the lines, each with its number.
+    /// The source lines of the drawn operations, each with its number.
     pub lines: Vec<(usize, String)>,
 }
 
@@ -106,18 +106,20 @@ const PROMISES: [(&str, &str); 8] = [
     ),
 ];
 
-/// What to open instead of a table that is no text.
+/// The advice for a file that is not plain text, such as a spreadsheet.
 pub const SAVE_AS_CSV: &str = "Save the table as CSV, then open that file";
 
-/// The text in the bytes of a file. `wanted` says what to open instead of another kind of file.
+/// Decodes a file as text. `wanted` is the advice for a file of another kind: what to open instead.
 ///
 /// # Errors
 /// If the file is not in UTF-8 or UTF-16. With another encoding the text would be garbled, but might still look
 /// like something to judge or to run. The error says what to do.
 pub fn text_in(file: &[u8], wanted: &str) -> Result<String, String> {
     file::text(file).map_err(|why| match why {
-        Unreadable::Kind(it) if it.is_packed => format!("it is {}. Unpack it first.", it.kind),
-        Unreadable::Kind(it) => format!("it is {}. {wanted}.", it.kind),
+        Unreadable::Kind(format) if format.is_packed => {
+            format!("it is {}. Unpack it first.", format.kind)
+        }
+        Unreadable::Kind(format) => format!("it is {}. {wanted}.", format.kind),
         Unreadable::Encoding { line } => {
             format!("its text is not in UTF-8 (line {line}). Save it as UTF-8, then open it again.")
         }
@@ -131,12 +133,12 @@ pub fn text_in(file: &[u8], wanted: &str) -> Result<String, String> {
 pub fn judge_file(file: &[u8], has_one_primary: bool) -> Result<Judged, String> {
     match text_in(file, SAVE_AS_CSV) {
         Ok(text) => judge(&text, has_one_primary),
-        // A log of Jepsen may have other bytes in the parts that don't count.
+        // A Jepsen log may have invalid bytes in the parts that the checker ignores.
         Err(why) => {
             let history = history::read(file).map_err(|_| why)?;
             let text = file::printed(file.into()).unwrap_or_default();
             let text = String::from_utf8_lossy(&text);
-            Ok(judged(&history, &text, has_one_primary))
+            Ok(build_report(&history, &text, has_one_primary))
         }
     }
 }
@@ -147,11 +149,13 @@ pub fn judge_file(file: &[u8], has_one_primary: bool) -> Result<Judged, String> 
 /// If the text is not a history. The error names the wrong line and the reason.
 pub fn judge(text: &str, has_one_primary: bool) -> Result<Judged, String> {
     let history = history::read(text.as_bytes()).map_err(|error| error.to_string())?;
-    Ok(judged(&history, text, has_one_primary))
+    Ok(build_report(&history, text, has_one_primary))
 }
 
-fn judged(history: &History, text: &str, has_one_primary: bool) -> Judged {
-    let budget = Budget { steps: STEPS };
+fn build_report(history: &History, text: &str, has_one_primary: bool) -> Judged {
+    let budget = Budget {
+        steps: SEARCH_STEPS_MAX,
+    };
     let report = if has_one_primary {
         history::judge_one_primary(history, budget)
     } else {
@@ -178,26 +182,32 @@ fn judged(history: &History, text: &str, has_one_primary: bool) -> Judged {
             proof: match verdict {
                 Verdict::No(proof) => {
                     let shown = report.shown(name);
-                    let more = proof.len() - shown.len();
-                    Some(proof_of(history, &lines, shown, more, title))
+                    let omitted_count = proof.len() - shown.len();
+                    Some(violation_proof(
+                        history,
+                        &lines,
+                        shown,
+                        omitted_count,
+                        title,
+                    ))
                 }
                 _ => None,
             },
             order: Consistency::named(name)
-                .and_then(|promise| order_of(history, &lines, &report, promise, title)),
+                .and_then(|promise| order_proof(history, &lines, &report, promise, title)),
             notes: notes(history, &report, name),
         }
     });
     let rows: Vec<VerdictRow> = rows.collect();
     Judged {
         headline: headline(&rows),
-        said: said(history, &report, text),
+        said: summary(history, &report, text),
         is_doubted: !history.doubts().is_empty(),
         rows,
     }
 }
 
-/// It never says more than the verdicts do: a promise that was not tested, or can't be told, is not kept.
+/// The overall verdict. A promise that was not tested, or has no verdict, does not count as kept.
 fn headline(rows: &[VerdictRow]) -> String {
     let mut broken = rows.iter().filter(|row| row.proof.is_some());
     let kept = rows.iter().filter(|row| row.verdict == "yes").count();
@@ -213,40 +223,53 @@ fn headline(rows: &[VerdictRow]) -> String {
     }
 }
 
-fn said(history: &History, report: &Report, text: &str) -> String {
+fn summary(history: &History, report: &Report, text: &str) -> String {
     let operations = history.operations.len();
-    let mut said = match report.reason("linearizable") {
+    let mut summary = match report.reason("linearizable") {
         Some(reason) if operations == 0 && history.unused.failed() == 0 => {
             format!("Nothing was judged. {reason}")
         }
         _ => history.summary(),
     };
     for doubt in history.doubts() {
-        said += &["\nWarning: ", &doubt].concat();
+        summary += &["\nWarning: ", &doubt].concat();
     }
     if text.trim().is_empty() {
-        said += " The grey lines in the box are only an example.";
+        summary += " The grey lines in the box are only an example.";
     }
-    said
+    summary
 }
 
 fn notes(history: &History, report: &Report, name: &str) -> Vec<String> {
-    // If the history has no operations, it is enough to say so once.
-    let reason = report.reason(name);
-    let reason = reason.filter(|_| !history.operations.is_empty());
-    let is_given_up = Consistency::named(name).is_some_and(|it| report.on(it).is_given_up());
-    let longer = is_given_up.then_some("The command line searches ten times as long.");
-    let notes = reason.into_iter().chain(longer).map(str::to_owned);
-    let alone = report
-        .initial(name)
-        .filter(|_| !history.is_of_a_course())
-        .map(|initial| {
-            format!("To judge these lines alone, begin with {{\"initial\":{initial}}}.")
-        });
-    notes.chain(report.note(name)).chain(alone).collect()
+    // Without operations, the summary already gives the reason.
+    let reason = if history.operations.is_empty() {
+        None
+    } else {
+        report.reason(name)
+    };
+    let has_given_up =
+        Consistency::named(name).is_some_and(|promise| report.on(promise).is_given_up());
+    let cli_hint = has_given_up.then_some("The command line searches ten times as long.");
+    let notes = reason.into_iter().chain(cli_hint).map(str::to_owned);
+    let mut notes: Vec<String> = notes.chain(report.note(name)).collect();
+    if let Some(initial) = report.initial(name)
+        && !history.is_of_a_course()
+    {
+        notes.push(format!(
+            "To judge these lines alone, begin with {{\"initial\":{initial}}}."
+        ));
+    }
+    notes
 }
 
-fn proof_of(history: &History, lines: &[&str], proof: &[u32], more: usize, title: &str) -> Proof {
+/// `proof` has the numbers of the lines to show, and `more` counts the lines that are left out.
+fn violation_proof(
+    history: &History,
+    lines: &[&str],
+    proof: &[u32],
+    more: usize,
+    title: &str,
+) -> Proof {
     let numbers: Vec<String> = proof.iter().map(u32::to_string).collect();
     Proof {
         said: match proof {
@@ -263,15 +286,15 @@ fn proof_of(history: &History, lines: &[&str], proof: &[u32], more: usize, title
             }
             _ => format!("Lines {} prove it together.", numbers.join(", ")),
         },
-        drawing: drawing(history, proof, title),
+        drawing: draw_proof(history, proof, title),
         lines: proof
             .iter()
-            .filter_map(|line| Some((*line as usize, written(history, lines, *line)?)))
+            .filter_map(|line| Some((*line as usize, source_line(history, lines, *line)?)))
             .collect(),
     }
 }
 
-fn order_of(
+fn order_proof(
     history: &History,
     lines: &[&str],
     report: &Report,
@@ -279,14 +302,14 @@ fn order_of(
     title: &str,
 ) -> Option<Proof> {
     let order = report.on(promise).order()?;
-    let is_in_time = promise == Consistency::Linearizable;
-    if !is_in_time && report.on(Consistency::Linearizable).order() == Some(order) {
+    let is_real_time = promise == Consistency::Linearizable;
+    if !is_real_time && report.on(Consistency::Linearizable).order() == Some(order) {
         return None;
     }
-    let first = &order[..order.len().min(ORDER_MAX)];
+    let drawn = &order[..order.len().min(ORDER_MAX)];
     let adjective = title.to_lowercase();
     Some(Proof {
-        said: if order.len() > first.len() {
+        said: if order.len() > drawn.len() {
             format!(
                 "An order proves that it is {adjective}. These are the first {ORDER_MAX} of {} operations.",
                 order.len()
@@ -294,21 +317,21 @@ fn order_of(
         } else {
             format!("This order proves that it is {adjective}.")
         },
-        drawing: drawing::order(history, first, is_in_time, title),
+        drawing: draw_order(history, drawn, is_real_time, title),
         lines: (1..)
             .zip(
-                first
+                drawn
                     .iter()
-                    .filter_map(|line| written(history, lines, *line)),
+                    .filter_map(|line| source_line(history, lines, *line)),
             )
             .collect(),
     })
 }
 
-/// An operation as the file has it. A very long line loses its middle.
-fn written(history: &History, lines: &[&str], number: u32) -> Option<String> {
-    let own = history.written(number);
-    let line = (own.as_deref()).or_else(|| lines.get(number as usize - 1).copied())?;
+/// An operation as it is written in the file. A very long line loses its middle.
+fn source_line(history: &History, lines: &[&str], number: u32) -> Option<String> {
+    let course_notation = history.written(number);
+    let line = (course_notation.as_deref()).or_else(|| lines.get(number as usize - 1).copied())?;
     Some(text::phrase::cut(line.trim_end(), LINE_CHARS_MAX))
 }
 

@@ -1,16 +1,17 @@
-//! Knobs for backups. (Backups are not replicas.)
+//! Knobs (controls of the settings panel) for backups.
 
 use replication::scenario::fields;
 use text::msg;
 
-use super::parts::{Board, Knob};
+use super::context::Board;
+use super::knob::Knob;
 
-pub fn knobs(board: &Board) -> Knob {
-    let backups = board.settings.backups;
+pub fn group(ctx: &Board) -> Knob {
+    let backups = ctx.settings.backups;
     let every_ms = backups.map_or(0, |backups| backups.every_us / 1000);
-    let mut knobs = vec![board.knob_at(&fields::BACKUP_EVERY_MS, every_ms)];
+    let mut knobs = vec![ctx.knob_with_value(&fields::BACKUP_EVERY_MS, every_ms)];
     if backups.is_some() {
-        knobs.extend(board.knobs(&[
+        knobs.extend(ctx.declared_knobs(&[
             &fields::BACKUP_KEEP,
             &fields::BACKUP_FAILING,
             &fields::BACKUP_POINT_IN_TIME,

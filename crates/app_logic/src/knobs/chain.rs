@@ -1,14 +1,16 @@
-//! One leader: whether the replicas form a chain, and the few settings that a chain has.
+//! Knobs (controls of the settings panel) for chain replication, which is a variant of the single-leader protocol.
 
 use replication::scenario::fields;
 use text::{msg, tr};
 
+use super::context::Board;
 use super::failover;
-use super::parts::{Board, Knob, KnobChange, Switch};
+use super::knob::{Knob, KnobChange, Switch};
 use crate::scenario_changes::reshape::Reshape;
 
-pub fn switch(board: &Board) -> Knob {
-    let is_on = board.scenario.is_chain();
+/// The switch that turns chain replication on or off.
+pub fn switch(ctx: &Board) -> Knob {
+    let is_on = ctx.scenario.is_chain();
     Knob::Switch(Switch {
         id: "chain".to_owned(),
         name: tr!("The copies form a chain").to_owned(),
@@ -16,19 +18,22 @@ pub fn switch(board: &Board) -> Knob {
         note: tr!(
             "Chain replication: each copy passes a write to the next. The last one says “done”, and answers reads. Starts a new run."
         ),
-        is_told: board.is_told(&fields::CHAIN),
+        is_featured: ctx.features(&fields::CHAIN),
         change: KnobChange::Reshape(Reshape::Chain(!is_on)),
     })
 }
 
-/// The groups that only a chain has in this form.
-pub fn groups(board: &Board) -> Vec<Knob> {
-    let mut repair = failover::timers(board);
-    repair.extend(board.knobs(&[&fields::NOTICE_CRASHES]));
-    repair.extend(failover::manager(board));
-    let disks = board.knobs(&[&fields::DISK_MS, &fields::FLUSH_MS, &fields::APPLY_MS]);
+/// The panel's groups "Failover" and "Disks", with the few settings that a chain has.
+pub fn groups(ctx: &Board) -> Vec<Knob> {
+    let mut failover_knobs = failover::timer_knobs(ctx);
+    failover_knobs.extend(ctx.declared_knobs(&[&fields::NOTICE_CRASHES]));
+    failover_knobs.extend(failover::manager_region(ctx));
+    let disk_knobs = ctx.declared_knobs(&[&fields::DISK_MS, &fields::FLUSH_MS, &fields::APPLY_MS]);
     vec![
-        Knob::Group(msg!(context: "group of settings", "Failover"), repair),
-        Knob::Group(msg!(context: "group of settings", "Disks"), disks),
+        Knob::Group(
+            msg!(context: "group of settings", "Failover"),
+            failover_knobs,
+        ),
+        Knob::Group(msg!(context: "group of settings", "Disks"), disk_knobs),
     ]
 }

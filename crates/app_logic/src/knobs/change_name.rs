@@ -1,26 +1,29 @@
-//! What a change of the settings is called in the list of runs.
+//! Names a change of settings, for the list of runs: "Replication lag: 80 ms".
 
 use replication::scenario::Scenario;
 use text::tr;
 
 use super::{Board, all, groups};
 
-/// How the second scenario differs from the first. A setting without words of its own is named as its knob is.
+/// Describes how `after` differs from `before`. If `narration` has no wording for that, this is the name and the new value of
+/// the first knob that differs. `seeds` are those of the two runs.
 pub(crate) fn change_name(before: &Scenario, after: &Scenario, seeds: (u64, u64)) -> String {
-    let words = || narration::describe_change(before, after, seeds);
+    let description = || narration::describe_change(before, after, seeds);
     if narration::is_named(before, after, seeds) {
-        return words();
+        return description();
     }
-    let [before, after] = [before, after].map(|it| groups(all(&Board::at_start(it))));
-    let [before, after] = [&before, &after].map(|groups| {
+    let panels = [before, after].map(|scenario| groups(all(&Board::at_start(scenario))));
+    let [old_values, new_values] = panels.each_ref().map(|groups| {
         let lines = groups.iter().flat_map(|group| &group.lines);
         Vec::from_iter(lines.filter_map(|line| line.knob.reading()))
     });
-    let changed = after.into_iter().find(|it| !before.contains(it));
-    changed.map_or_else(words, |(_, name, value)| tr!("{name}: {value}"))
+    let changed = new_values
+        .into_iter()
+        .find(|value| !old_values.contains(value));
+    changed.map_or_else(description, |(_, name, value)| tr!("{name}: {value}"))
 }
 
-/// The same for two scenarios that run under one seed.
+/// Describes how `after` differs from `before`, for two scenarios that run under the same seed.
 pub fn setting_name(before: &Scenario, after: &Scenario) -> String {
     change_name(before, after, (0, 0))
 }

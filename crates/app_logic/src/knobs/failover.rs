@@ -1,58 +1,62 @@
-//! One leader: who takes over, and how an old leader is kept from going on.
+//! Knobs (controls of the settings panel) for a single leader's failover: who takes over, and how the old leader is fenced.
 
 use replication::scenario::{Fencing, LeaderReads, fields};
 use serde_json::{Value as Json, json};
 use text::{msg, tr};
 
-use super::parts::{Board, Knob, KnobChange, Slider, Switch, counted};
+use super::context::Board;
+use super::knob::{Knob, KnobChange, Slider, Switch, count_slider};
 use super::regions::region_list;
 
-pub fn knobs(board: &Board) -> Knob {
-    let mut knobs = board.knobs(&[&fields::PROMOTION]);
-    knobs.extend(board.counts(&fields::MANAGERS).then(|| managers(board)));
-    knobs.extend(manager(board));
-    knobs.extend(board.knobs(&[
+pub fn group(ctx: &Board) -> Knob {
+    let mut knobs = ctx.declared_knobs(&[&fields::PROMOTION]);
+    knobs.extend(
+        ctx.has_effect(&fields::MANAGERS)
+            .then(|| manager_count(ctx)),
+    );
+    knobs.extend(manager_region(ctx));
+    knobs.extend(ctx.declared_knobs(&[
         &fields::REPLACED_LEADER,
         &fields::RESTARTED_LEADER,
         &fields::PRE_VOTE,
         &fields::BACKLOG,
         &fields::STEPS_DOWN,
     ]));
-    knobs.push(fencing(board));
-    if let Some(leases) = board.settings.fencing {
-        knobs.push(board.knob_at(&fields::LEASE_MS, leases.lease_us / 1000));
-        knobs.extend(board.knobs(&[&fields::CLOCK_ERROR_MS]));
+    knobs.push(fencing_switch(ctx));
+    if let Some(leases) = ctx.settings.fencing {
+        knobs.push(ctx.knob_with_value(&fields::LEASE_MS, leases.lease_us / 1000));
+        knobs.extend(ctx.declared_knobs(&[&fields::CLOCK_ERROR_MS]));
     }
-    knobs.extend(timers(board));
-    knobs.extend(board.knobs(&[&fields::NOTICE_CRASHES, &fields::CRASH_TIMEOUT_MS]));
+    knobs.extend(timer_knobs(ctx));
+    knobs.extend(ctx.declared_knobs(&[&fields::NOTICE_CRASHES, &fields::CRASH_TIMEOUT_MS]));
     Knob::Group(msg!(context: "group of settings", "Failover"), knobs)
 }
 
 /// The failure timeout, and the time between two heartbeats.
-pub(super) fn timers(board: &Board) -> Vec<Knob> {
-    let mut knobs = board.knobs(&[&fields::FAILURE_TIMEOUT_MS]);
-    if board.counts(&fields::HEARTBEAT_MS) {
-        knobs.push(board.knob_at(&fields::HEARTBEAT_MS, board.settings.heartbeat_us / 1000));
+pub(super) fn timer_knobs(ctx: &Board) -> Vec<Knob> {
+    let mut knobs = ctx.declared_knobs(&[&fields::FAILURE_TIMEOUT_MS]);
+    if ctx.has_effect(&fields::HEARTBEAT_MS) {
+        knobs.push(ctx.knob_with_value(&fields::HEARTBEAT_MS, ctx.settings.heartbeat_us / 1000));
     }
     knobs
 }
 
-/// The leases that a visitor gets by turning fencing on.
-pub fn usual_leases(board: &Board) -> Json {
-    let usual = Fencing::usual(board.settings.heartbeat_us);
+/// The value of the setting `fencing` that the user gets by turning it on.
+pub fn usual_leases(ctx: &Board) -> Json {
+    let usual = Fencing::usual(ctx.settings.heartbeat_us);
     json!({ "lease_ms": usual.lease_us / 1000, "clock_error_ms": usual.clock_error_us / 1000 })
 }
 
-fn fencing(board: &Board) -> Knob {
-    let is_on = board.settings.fencing.is_some();
+fn fencing_switch(ctx: &Board) -> Knob {
+    let is_on = ctx.settings.fencing.is_some();
     let fencing = if is_on {
         Json::Bool(false)
     } else {
-        usual_leases(board)
+        usual_leases(ctx)
     };
     let mut changes = vec![(fields::FENCING.pointer.to_owned(), fencing)];
-    // Without leases no leader can read by one.
-    if is_on && board.settings.leader_reads == LeaderReads::Lease {
+    // Lease reads need leases, so turning fencing off also turns them off.
+    if is_on && ctx.settings.leader_reads == LeaderReads::Lease {
         changes.push((fields::LEADER_READS.pointer.to_owned(), "local".into()));
     }
     Knob::Switch(Switch {
@@ -62,36 +66,37 @@ fn fencing(board: &Board) -> Knob {
         note: tr!(
             "If this is off, a replaced leader that does not know it yet goes on saying “done”. If it is on, it may do so only while it holds a lease."
         ),
-        is_told: board.is_told(&fields::FENCING),
+        is_featured: ctx.features(&fields::FENCING),
         change: KnobChange::Set(changes),
     })
 }
 
 /// How many failover managers there are.
-fn managers(board: &Board) -> Knob {
-    let count = board.structure().managers.into();
-    let change = |count: u32| KnobChange::of(&fields::MANAGERS, count);
+fn manager_count(ctx: &Board) -> Knob {
+    let count = ctx.structure().managers.into();
+    let change = |count: u32| KnobChange::for_field(&fields::MANAGERS, count);
     Knob::Slider(Slider {
         starts_new_run: true,
-        is_told: board.is_told(&fields::MANAGERS),
+        is_featured: ctx.features(&fields::MANAGERS),
         note: Some(
             tr!("If there are several, most of them must agree that the leader can’t be reached.")
                 .to_owned(),
         ),
-        ..counted("managers", tr!("Failover managers"), (1, 3), count, change)
+        ..count_slider("managers", tr!("Failover managers"), (1, 3), count, change)
     })
 }
 
-/// With regions, the one in which the failover manager stands.
-pub(super) fn manager(board: &Board) -> Option<Knob> {
+/// The menu for the region of the failover manager. `None` unless there are several regions, and the setting has an effect.
+pub(super) fn manager_region(ctx: &Board) -> Option<Knob> {
     let pointer = fields::MANAGER_REGION.pointer;
-    let regions = &board.scenario.names.regions;
-    let has_choice = regions.len() > 1 && board.counts(&fields::MANAGER_REGION);
-    let first = regions.first().filter(|_| has_choice)?;
-    let written = fields::MANAGER_REGION.written(&board.document);
-    let chosen = written.and_then(Json::as_str).unwrap_or(first);
+    let regions = &ctx.scenario.names.regions;
+    if regions.len() < 2 || !ctx.has_effect(&fields::MANAGER_REGION) {
+        return None;
+    }
+    let configured = fields::MANAGER_REGION.written(&ctx.document);
+    let chosen = configured.and_then(Json::as_str).unwrap_or(&regions[0]);
     let list = region_list(
-        board,
+        ctx,
         "manager-region",
         tr!("Place of the manager"),
         pointer,

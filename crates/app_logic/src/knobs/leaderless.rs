@@ -1,96 +1,104 @@
-//! Leaderless: who coordinates, which copies a read asks, what it repairs, and who stands in for whom.
+//! Knobs (controls of the settings panel) for leaderless replication: the coordinator, read repair, sloppy quorums and versions.
 
 use replication::scenario::{Versions, fields};
 use text::{msg, tr};
 
-use super::parts::{Board, Knob, KnobChange};
+use super::context::{Board, OptionSet};
+use super::knob::{Knob, KnobChange};
 use crate::scenario_changes::reshape::Reshape;
 
-/// The knobs about writes.
-pub fn writes(board: &Board) -> Vec<Knob> {
-    let mut knobs = vec![coordinator(board)];
-    if board.structure().regions > 1 {
-        knobs.extend(board.knobs(&[&fields::WRITE_QUORUM]));
+// The indexes of some options in the declarations of their settings.
+const CLIENT_COORDINATOR: usize = 2;
+const DOTTED_VERSIONS: usize = 1;
+const SLOPPY_QUORUM: usize = 1;
+
+/// The knobs for the panel's group "Writes".
+pub fn write_knobs(ctx: &Board) -> Vec<Knob> {
+    let mut knobs = vec![coordinator_choice(ctx)];
+    if ctx.structure().regions > 1 {
+        knobs.extend(ctx.declared_knobs(&[&fields::WRITE_QUORUM]));
     }
     knobs
 }
 
-/// The knobs about reads.
-pub fn reads(board: &Board) -> Vec<Knob> {
-    let mut knobs = board.knobs(&[&fields::REPAIR]);
-    if board.structure().regions > 1 {
-        knobs.extend(board.knobs(&[&fields::READ_QUORUM]));
+/// The knobs for the panel's group "Reads".
+pub fn read_knobs(ctx: &Board) -> Vec<Knob> {
+    let mut knobs = ctx.declared_knobs(&[&fields::REPAIR]);
+    if ctx.structure().regions > 1 {
+        knobs.extend(ctx.declared_knobs(&[&fields::READ_QUORUM]));
     }
     knobs
 }
 
-/// The groups that are only there without a leader.
-pub fn groups(board: &Board) -> Vec<Knob> {
-    let mut stand_ins = vec![quorum(board)];
-    stand_ins.extend(board.knobs(&[&fields::HINT_EXPIRES_MS, &fields::DOUBT_AFTER_MS]));
-    let mut others = board.knobs(&[&fields::READS_SENT_TO, &fields::SPECULATIVE_RETRY_MS]);
-    let versions = board.structure().versions;
-    let named = fields::VERSIONS.name_of(versions).unwrap_or_default();
-    let mut choice = board.choice(&fields::VERSIONS, named);
-    if board.scenario.clients_coordinate() {
-        choice.changes[1] = both("node", "dotted");
+/// The panel's groups that only leaderless replication has.
+pub fn groups(ctx: &Board) -> Vec<Knob> {
+    let mut sloppy_knobs = vec![sloppy_quorum_choice(ctx)];
+    sloppy_knobs.extend(ctx.declared_knobs(&[&fields::HINT_EXPIRES_MS, &fields::DOUBT_AFTER_MS]));
+    let mut storage_knobs =
+        ctx.declared_knobs(&[&fields::READS_SENT_TO, &fields::SPECULATIVE_RETRY_MS]);
+    let versions = ctx.structure().versions;
+    let versions_name = fields::VERSIONS.name_of(versions).unwrap_or_default();
+    let mut choice = ctx.choice(&fields::VERSIONS, versions_name);
+    if ctx.scenario.clients_coordinate() {
+        choice.changes[DOTTED_VERSIONS] = set_coordinator_and_versions("node", "dotted");
     }
     // If the last to arrive wins, versions decide nothing.
-    if board.at(&fields::LAST_TO_ARRIVE) != true {
-        others.push(Knob::Choice(choice));
+    if ctx.value(&fields::LAST_TO_ARRIVE) != true {
+        storage_knobs.push(Knob::Choice(choice));
     }
-    others.extend(board.knobs(&[
+    storage_knobs.extend(ctx.declared_knobs(&[
         &fields::ANTI_ENTROPY_MS,
         &fields::TOMBSTONE_EXPIRES_MS,
         &fields::LAST_TO_ARRIVE,
     ]));
-    // Measured legs include the disk.
-    let is_included = board.at(&fields::LEGS).is_string() && board.at(&fields::DISK_MS).is_null();
-    others.extend(if is_included {
-        vec![board.knob_at(&fields::DISK_MS, 0)]
+    // Measured message delays ("legs") already include the disk, so its own delay is shown as 0.
+    let is_disk_in_delays =
+        ctx.value(&fields::LEGS).is_string() && ctx.value(&fields::DISK_MS).is_null();
+    storage_knobs.extend(if is_disk_in_delays {
+        vec![ctx.knob_with_value(&fields::DISK_MS, 0)]
     } else {
-        board.knobs(&[&fields::DISK_MS])
+        ctx.declared_knobs(&[&fields::DISK_MS])
     });
-    others.extend(board.knobs(&[&fields::FLUSH_MS]));
-    others.extend(board.options(false));
+    storage_knobs.extend(ctx.declared_knobs(&[&fields::FLUSH_MS]));
+    storage_knobs.extend(ctx.option_knobs(OptionSet::NonNetwork));
     vec![
         Knob::Group(
             msg!(context: "group of settings", "Stand-ins and hints"),
-            stand_ins,
+            sloppy_knobs,
         ),
         Knob::Group(
             msg!(context: "group of settings", "Versions, repair, disks"),
-            others,
+            storage_knobs,
         ),
     ]
 }
 
-fn coordinator(board: &Board) -> Knob {
-    let mut choice = board.choice(&fields::COORDINATOR, board.chosen(&fields::COORDINATOR));
-    if board.structure().versions == Versions::Dotted {
-        choice.changes[2] = both("client", "timestamps");
+fn coordinator_choice(ctx: &Board) -> Knob {
+    let mut choice = ctx.choice(&fields::COORDINATOR, ctx.chosen_name(&fields::COORDINATOR));
+    if ctx.structure().versions == Versions::Dotted {
+        choice.changes[CLIENT_COORDINATOR] = set_coordinator_and_versions("client", "timestamps");
     }
     Knob::Choice(choice)
 }
 
 /// Clients that coordinate can't have version vectors. So whoever chooses one of the two gives up the other.
-fn both(coordinator: &str, versions: &str) -> KnobChange {
-    KnobChange::Renew(vec![
+fn set_coordinator_and_versions(coordinator: &str, versions: &str) -> KnobChange {
+    KnobChange::SetAndRestart(vec![
         (fields::COORDINATOR.pointer.to_owned(), coordinator.into()),
         (fields::VERSIONS.pointer.to_owned(), versions.into()),
     ])
 }
 
-fn quorum(board: &Board) -> Knob {
-    let mut choice = board.choice(&fields::SLOPPY, board.chosen(&fields::SLOPPY));
+fn sloppy_quorum_choice(ctx: &Board) -> Knob {
+    let mut choice = ctx.choice(&fields::SLOPPY, ctx.chosen_name(&fields::SLOPPY));
     // A sloppy quorum needs spare nodes that can stand in.
-    if board.structure().nodes == board.structure().copies {
-        choice.changes[1] = KnobChange::Reshape(Reshape::StandIns);
-        choice.means = Some(tr(NO_SPARE).to_owned());
+    if ctx.structure().nodes == ctx.structure().copies {
+        choice.changes[SLOPPY_QUORUM] = KnobChange::Reshape(Reshape::StandIns);
+        choice.description = Some(tr(NO_SPARE_NOTE).to_owned());
     }
     Knob::Choice(choice)
 }
 
-const NO_SPARE: &str = msg!(
+const NO_SPARE_NOTE: &str = msg!(
     "Only the key’s own copies count, and every node holds one. “Sloppy” adds two nodes to stand in, in a new run."
 );

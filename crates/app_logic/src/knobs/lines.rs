@@ -1,37 +1,37 @@
-//! The knobs as the panel shows them: in groups, with one line for each setting.
+//! Flattens the tree of knobs (controls for settings) into what the settings panel shows: groups with one line for each setting.
 
 use text::tr;
 
-use super::parts::{Choice, Knob, List, ListEntry, NoteKind, Words, option_words, why};
+use super::knob::{Choice, Knob, List, ListEntry, NoteKind, Words, explanation, option_label};
 use super::real_names::{self, RealName};
 
 /// Settings that belong together.
 #[derive(Clone, Debug, PartialEq)]
 pub struct KnobGroup {
-    /// Its name in English, which is also its id. The context of the translation is "group of settings".
+    /// The group's English name, which is also its ID. The context of the translation is "group of settings".
     pub name: &'static str,
-    /// Its lines.
+    /// The settings in the group.
     pub lines: Vec<KnobLine>,
 }
 
-/// One setting, with what is said about it on request.
+/// One setting, with the explanation that the user can open.
 #[derive(Clone, Debug, PartialEq)]
 pub struct KnobLine {
-    /// Its control. It is never a group or a choice, and has no knobs inside.
+    /// The control. Never a group or a choice, and without nested knobs.
     pub knob: Knob,
-    /// Its explanation: sentences and sources.
+    /// The explanation: sentences and citations.
     pub notes: Vec<Knob>,
-    /// Whether it has another value than it had at first.
+    /// Whether the value differs from the one with which the story opened.
     pub is_changed: bool,
 }
 
 impl KnobLine {
-    /// What real systems call it.
+    /// What real systems call this setting.
     pub fn real_names(&self) -> &'static [RealName] {
-        self.knob.id().map_or(&[], real_names::of)
+        self.knob.id().map_or(&[], real_names::for_knob)
     }
 
-    /// All that a search may find it by: its id, its name, its options, its explanation and its real names.
+    /// The texts that the panel's search looks at: the ID, the name, the options, the explanation and the real names.
     pub fn texts(&self) -> Vec<&str> {
         let mut texts = Vec::from_iter(
             self.knob
@@ -45,8 +45,8 @@ impl KnobLine {
             _ => {}
         }
         for note in &self.notes {
-            if let Knob::Words(words) = note {
-                texts.push(&words.text);
+            if let Knob::Words(sentence) = note {
+                texts.push(&sentence.text);
             }
         }
         texts.extend(
@@ -58,22 +58,24 @@ impl KnobLine {
     }
 }
 
-/// The lines of each group among these knobs.
+/// Flattens each [`Knob::Group`] among these knobs into lines.
 pub fn groups(knobs: Vec<Knob>) -> Vec<KnobGroup> {
     let group = |knob| {
         let Knob::Group(name, knobs) = knob else {
             return None;
         };
         let mut lines = Vec::new();
-        knobs.into_iter().for_each(|knob| add(knob, &mut lines));
+        knobs
+            .into_iter()
+            .for_each(|knob| add_lines(knob, &mut lines));
         Some(KnobGroup { name, lines })
     };
     knobs.into_iter().filter_map(group).collect()
 }
 
-/// Adds the line of a knob, and then those of the knobs inside it. A sentence explains the line before it.
-fn add(mut knob: Knob, lines: &mut Vec<KnobLine>) {
-    let (mut note, mut is_new_run, mut inside) = (None, false, Vec::new());
+/// Adds the line of a knob, and then those of its children. An explanation or a citation is attached to the line before it.
+fn add_lines(mut knob: Knob, lines: &mut Vec<KnobLine>) {
+    let (mut note, mut starts_new_run, mut children) = (None, false, Vec::new());
     match &mut knob {
         Knob::Words(Words {
             role: NoteKind::Why,
@@ -89,39 +91,43 @@ fn add(mut knob: Knob, lines: &mut Vec<KnobLine>) {
                 .options
                 .iter()
                 .find(|(value, ..)| *value == choice.chosen);
-            note = (choice.means.take()).or(chosen.map(|(.., means)| tr(means).to_owned()));
-            (is_new_run, inside) = (choice.starts_new_run, std::mem::take(&mut choice.more));
+            note = (choice.description.take())
+                .or(chosen.map(|(.., description)| tr(description).to_owned()));
+            (starts_new_run, children) =
+                (choice.starts_new_run, std::mem::take(&mut choice.children));
             knob = Knob::List(as_list(std::mem::take(choice)));
         }
-        Knob::Slider(slider) => (note, is_new_run) = (slider.note.take(), slider.starts_new_run),
+        Knob::Slider(slider) => {
+            (note, starts_new_run) = (slider.note.take(), slider.starts_new_run)
+        }
         Knob::Switch(switch) => note = Some(switch.note.to_owned()),
-        Knob::Locked(locked) => inside = std::mem::take(&mut locked.more),
+        Knob::Locked(locked) => children = std::mem::take(&mut locked.children),
         _ => {}
     }
-    let note = note.filter(|note| !note.is_empty()).map(why);
+    let note = note.filter(|note| !note.is_empty()).map(explanation);
     lines.push(KnobLine {
         knob,
         notes: note
             .into_iter()
-            .chain(is_new_run.then(|| why(tr!("A change starts a new run."))))
+            .chain(starts_new_run.then(|| explanation(tr!("A change starts a new run."))))
             .collect(),
         is_changed: false,
     });
-    inside.into_iter().for_each(|knob| add(knob, lines));
+    children.into_iter().for_each(|knob| add_lines(knob, lines));
 }
 
 fn as_list(choice: Choice) -> List {
     let options = choice.options.iter().zip(choice.changes);
-    let entries = options.map(|(&(value, words, _), change)| ListEntry {
+    let entries = options.map(|(&(value, label, _), change)| ListEntry {
         value: value.to_owned(),
-        words: option_words(words).to_owned(),
+        words: option_label(label).to_owned(),
         change: Some(change),
     });
     List {
         id: choice.id.to_owned(),
-        name: choice.legend.to_owned(),
+        name: choice.label.to_owned(),
         entries: entries.collect(),
         chosen: choice.chosen,
-        is_told: choice.is_told,
+        is_featured: choice.is_featured,
     }
 }

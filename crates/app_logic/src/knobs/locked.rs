@@ -1,57 +1,58 @@
-//! The knobs that an exercise has locked. They show their value, and nothing that can be turned.
+//! Replaces the knobs (controls for settings) that an exercise has locked by read-only ones, which only show their value.
 
 use replication::fixes::{Locks, differences};
 use replication::scenario::fields;
 use replication::scenario::presets::Preset;
 use serde_json::Value as Json;
 
-use super::parts::{Board, Knob, KnobChange, Locked};
+use super::context::Board;
+use super::knob::{Knob, KnobChange, Locked};
 use crate::scenario_changes::presets::kind_named;
 use crate::scenario_changes::reshape::Reshape;
 
-/// The same knobs, with [`Knob::Locked`] for each one that can only change what is locked.
-pub fn with_locks(board: &Board, knobs: Vec<Knob>) -> Vec<Knob> {
-    match Locks::of(board.scenario) {
-        Some(locks) => all(board, &locks, knobs),
+/// Replaces each knob by a [`Knob::Locked`] if all the changes that it offers are forbidden.
+pub fn with_locks(ctx: &Board, knobs: Vec<Knob>) -> Vec<Knob> {
+    match Locks::of(ctx.scenario) {
+        Some(locks) => lock_knobs(ctx, &locks, knobs),
         None => knobs,
     }
 }
 
 /// The presets that change nothing that is locked.
-pub fn open_presets<'a>(board: &Board, presets: &'a [Preset]) -> Vec<&'a Preset> {
-    let locks = Locks::of(board.scenario);
-    let is_open = |preset: &&Preset| {
+pub fn open_presets<'a>(ctx: &Board, presets: &'a [Preset]) -> Vec<&'a Preset> {
+    let locks = Locks::of(ctx.scenario);
+    let is_unlocked = |preset: &&Preset| {
         locks.as_ref().is_none_or(|locks| {
-            let changes = preset.changes_in(&board.scenario.document);
+            let changes = preset.changes_in(&ctx.scenario.document);
             let change = KnobChange::Set(changes.cloned().collect());
-            board.is(kind_named(&preset.kind)) && !locks.forbid(&places(board, &change))
+            ctx.has_protocol(kind_named(&preset.kind))
+                && !locks.forbid(&changed_pointers(ctx, &change))
         })
     };
-    presets.iter().filter(is_open).collect()
+    presets.iter().filter(is_unlocked).collect()
 }
 
-fn all(board: &Board, locks: &Locks, knobs: Vec<Knob>) -> Vec<Knob> {
-    let lag = [fields::REPLICATION_LAG_MS.pointer.to_owned()];
-    let mut knobs = knobs;
-    knobs.retain(|knob| !matches!(knob, Knob::PastedLag) || !locks.forbid(&lag));
+fn lock_knobs(ctx: &Board, locks: &Locks, mut knobs: Vec<Knob>) -> Vec<Knob> {
+    let lag_pointer = [fields::REPLICATION_LAG_MS.pointer.to_owned()];
+    knobs.retain(|knob| !matches!(knob, Knob::PastedLag) || !locks.forbid(&lag_pointer));
     for knob in &mut knobs {
-        let inside = match knob {
-            Knob::Choice(choice) => Some(&mut choice.more),
+        let children = match knob {
+            Knob::Choice(choice) => Some(&mut choice.children),
             Knob::Group(_, knobs) => Some(knobs),
             _ => None,
         };
-        if let Some(inside) = inside {
-            *inside = all(board, locks, std::mem::take(inside));
+        if let Some(children) = children {
+            *children = lock_knobs(ctx, locks, std::mem::take(children));
         }
-        if is_locked(board, locks, &knob.changes())
+        if is_locked(ctx, locks, &knob.changes())
             && let Some((id, name, value)) = knob.reading()
         {
             *knob = Knob::Locked(Locked {
                 id: id.to_owned(),
                 name: name.to_owned(),
                 value: value.to_owned(),
-                more: match knob {
-                    Knob::Choice(choice) => std::mem::take(&mut choice.more),
+                children: match knob {
+                    Knob::Choice(choice) => std::mem::take(&mut choice.children),
                     _ => Vec::new(),
                 },
             });
@@ -60,19 +61,19 @@ fn all(board: &Board, locks: &Locks, knobs: Vec<Knob>) -> Vec<Knob> {
     knobs
 }
 
-fn is_locked(board: &Board, locks: &Locks, changes: &[&KnobChange]) -> bool {
-    let places = changes.iter().map(|change| places(board, change));
-    let mut places = places.filter(|places| !places.is_empty()).peekable();
-    places.peek().is_some() && places.all(|places| locks.forbid(&places))
+fn is_locked(ctx: &Board, locks: &Locks, changes: &[&KnobChange]) -> bool {
+    let pointers = changes.iter().map(|change| changed_pointers(ctx, change));
+    let mut pointers = pointers.filter(|pointers| !pointers.is_empty()).peekable();
+    pointers.peek().is_some() && pointers.all(|pointers| locks.forbid(&pointers))
 }
 
-/// The places that a change gives another value. For another shape, they are the ones that define it.
-fn places(board: &Board, change: &KnobChange) -> Vec<String> {
-    let places: &[&str] = match change {
-        KnobChange::Set(changes) | KnobChange::Renew(changes) => {
-            let differing = |(place, value): &(String, Json)| {
-                let now = board.document.pointer(place).unwrap_or(&Json::Null);
-                differences(now, value, place)
+/// The JSON pointers whose values a change alters. For a change of structure, the pointers that define that structure.
+fn changed_pointers(ctx: &Board, change: &KnobChange) -> Vec<String> {
+    let pointers: &[&str] = match change {
+        KnobChange::Set(changes) | KnobChange::SetAndRestart(changes) => {
+            let differing = |(pointer, value): &(String, Json)| {
+                let current = ctx.document.pointer(pointer).unwrap_or(&Json::Null);
+                differences(current, value, pointer)
             };
             return changes.iter().flat_map(differing).collect();
         }
@@ -82,5 +83,8 @@ fn places(board: &Board, change: &KnobChange) -> Vec<String> {
         KnobChange::Reshape(Reshape::StandIns) => &[fields::SLOPPY.pointer, fields::NODES.pointer],
         KnobChange::Reshape(Reshape::Regions(..)) => &["/regions"],
     };
-    places.iter().map(|place| (*place).to_owned()).collect()
+    pointers
+        .iter()
+        .map(|pointer| (*pointer).to_owned())
+        .collect()
 }

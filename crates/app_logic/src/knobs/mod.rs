@@ -1,98 +1,100 @@
-//! The knobs: what decides how the replicas, the network and the clients behave.
+//! Builds the knobs: the sliders, switches and menus for a scenario's settings, as plain data that the crate `web` draws.
 //!
-//! One file for each group. Whether a setting counts, and so gets its knob, follows from its declaration.
+//! There is one file for each group of the settings panel. A setting gets a knob only if it has an effect under the other settings.
+//! A story can *feature* some knobs, which are then shown beside the stage.
 
+mod ack_rule;
 mod backups;
 mod chain;
 mod change_name;
+mod context;
 mod copies;
-mod done;
-mod entrance;
 mod failover;
+mod knob;
 mod leaderless;
 mod lines;
 mod locked;
-mod many_leaders;
+mod multi_leader;
 mod network;
-mod parts;
-mod rates;
+mod protocol;
 mod reads;
 mod real_names;
 mod regions;
 mod stream;
+mod traffic;
 
 use replication::scenario::ProtocolKind;
 use text::msg;
 
 pub(crate) use change_name::change_name;
 pub use change_name::setting_name;
+pub use context::Board;
+pub use knob::{
+    Choice, Knob, KnobChange, List, ListEntry, Locked, NoteKind, Slider, SliderStop, Switch, Words,
+};
 pub use lines::{KnobGroup, KnobLine, groups};
 pub use locked::{open_presets, with_locks};
-pub use parts::{
-    Board, Choice, Knob, KnobChange, List, ListEntry, Locked, NoteKind, Slider, SliderStop, Switch,
-    Words,
-};
 
 /// All knobs in their groups, in the order of the screen.
-pub fn all(board: &Board) -> Vec<Knob> {
-    let mut writes = vec![entrance::knobs(board)];
-    let mut reads = Vec::from_iter(reads::knobs(board));
-    let own = match board.kind() {
-        _ if board.scenario.is_chain() => {
-            writes.push(chain::switch(board));
-            chain::groups(board)
+pub fn all(ctx: &Board) -> Vec<Knob> {
+    let mut writes = vec![protocol::choice(ctx)];
+    let mut reads = Vec::from_iter(reads::policy_choice(ctx));
+    let protocol_groups = match ctx.protocol() {
+        _ if ctx.scenario.is_chain() => {
+            writes.push(chain::switch(ctx));
+            chain::groups(ctx)
         }
         ProtocolKind::SingleLeader => {
-            writes.extend([done::knobs(board), chain::switch(board)]);
-            vec![failover::knobs(board), stream::knobs(board)]
+            writes.extend([ack_rule::choice(ctx), chain::switch(ctx)]);
+            vec![failover::group(ctx), stream::group(ctx)]
         }
         ProtocolKind::MultiLeader => {
-            writes.extend(many_leaders::knobs(board));
-            many_leaders::groups(board)
+            writes.extend(multi_leader::write_knobs(ctx));
+            multi_leader::groups(ctx)
         }
         ProtocolKind::Leaderless => {
-            writes.extend(leaderless::writes(board));
-            reads.extend(leaderless::reads(board));
-            leaderless::groups(board)
+            writes.extend(leaderless::write_knobs(ctx));
+            reads.extend(leaderless::read_knobs(ctx));
+            leaderless::groups(ctx)
         }
     };
     let mut groups = vec![
         Knob::Group(msg!(context: "group of settings", "Writes"), writes),
         Knob::Group(msg!(context: "group of settings", "Reads"), reads),
-        copies::knobs(board),
-        network::knobs(board),
+        copies::group(ctx),
+        network::group(ctx),
     ];
-    groups.extend(own);
+    groups.extend(protocol_groups);
     groups.extend([
-        regions::knobs(board),
-        backups::knobs(board),
-        rates::knobs(board),
+        regions::group(ctx),
+        backups::group(ctx),
+        traffic::group(ctx),
     ]);
     groups
 }
 
-/// As many of the knobs that [`story_knobs`] gives are beside the stage. The others are in the panel, or in a figure folded away.
+/// How many featured knobs are shown beside the stage. The others are in the panel, or in a collapsed part of an embedded figure.
 pub const TOLD_IN_SIGHT: usize = 3;
 
-/// The knobs that the story is about, without what is said about them. A choice comes as a list.
-pub fn story_knobs(board: &Board) -> Vec<Knob> {
-    let lines = groups(all(board)).into_iter().flat_map(|group| group.lines);
+/// The knobs that the story features, without their notes. Each [`Knob::Choice`] becomes a [`Knob::List`].
+pub fn story_knobs(ctx: &Board) -> Vec<Knob> {
+    let lines = groups(all(ctx)).into_iter().flat_map(|group| group.lines);
     lines.map(|line| line.knob).filter(Knob::is_told).collect()
 }
 
-/// The `choices` of a story's main bar: the four modes of the playground, and the story's own.
+/// The default `choices` for [`narrow`] in a story's toolbar: the playground's four acknowledgement modes, and the story's own.
 pub fn usual_choices(story: &replication::scenario::Scenario) -> String {
     format!(
         "async,semi_sync,sync,quorum,{}",
-        done::name(story.settings.ack)
+        ack_rule::mode_name(story.settings.ack)
     )
 }
 
-/// Leaves in each menu only its present value and these `choices`, which have commas between them. A menu that has none of them
-/// stays whole.
+/// Removes all entries from each menu except its current value and the comma-separated `choices`. A menu that has none of
+/// the choices keeps all its entries.
 ///
 /// # Errors
-/// If no menu has one of the choices. The others count all the same.
+/// If one of the choices is in no menu. The other choices are still applied.
 pub fn narrow(knobs: &mut [Knob], choices: &str) -> Result<(), String> {
     let is_named = |entry: &ListEntry| choices.split(',').any(|choice| choice == entry.value);
     let mut allowed = Vec::new();

@@ -1,4 +1,4 @@
-//! Knobs for a network that delays, loses, repeats and reorders messages.
+//! Knobs (controls of the settings panel) for the network: replication lag, jitter, and lost, duplicated or reordered messages.
 
 use replication::primitives::delay::Delay;
 use replication::primitives::ids::RegionId;
@@ -7,10 +7,13 @@ use serde_json::{Map, Value as Json, json};
 use text::language::{joined, name};
 use text::{msg, tr};
 
-use super::parts::{
-    Board, Knob, KnobChange, List, ListEntry, Slider, fraction, ms, option_words, scaled, why,
+use super::context::{Board, OptionSet};
+use super::knob::{
+    Knob, KnobChange, List, ListEntry, Slider, explanation, format_ms, json_ratio, option_label,
+    scale_slider,
 };
 
+/// The stops of the sliders for the lag, and for the jitter (p99 over median, in tenths).
 const LAGS_MS: &[u64] = &[
     0, 1, 2, 3, 5, 7, 10, 15, 20, 25, 30, 35, 40, 50, 60, 70, 80, 100, 120, 140, 160, 200, 250,
     300, 320, 400, 500, 650, 800, 1000, 1500, 2000, 3000, 5000, 10_000, 20_000, 30_000, 60_000,
@@ -19,9 +22,8 @@ const JITTERS_TENTHS: &[u64] = &[
     10, 12, 15, 20, 30, 40, 60, 80, 100, 150, 200, 300, 500, 1000,
 ];
 
-/// Where replication lag can arise: the fields of the scenario that get equal parts of it, a name on the page, and what it
-/// means.
-const PLACES: [(&[&str], &str, &str); 5] = [
+/// The options for where replication lag arises: the stages that get equal shares of it, a label, and a description.
+const LAG_SPLITS: [(&[&str], &str, &str); 5] = [
     (
         &[],
         msg!(context: "option of a setting", "Not known"),
@@ -55,8 +57,8 @@ const PLACES: [(&[&str], &str, &str); 5] = [
     ),
 ];
 
-/// Fits of measured delays, and their names on the page.
-const LEGS: [(&str, &str); 4] = [
+/// Delay distributions that were fitted to measurements of real systems: the name in a scenario file, and a label.
+const MEASURED_DELAYS: [(&str, &str); 4] = [
     (
         "lnkd_ssd",
         msg!(context: "option of a setting", "LNKD-SSD: LinkedIn, on flash"),
@@ -75,103 +77,107 @@ const LEGS: [(&str, &str); 4] = [
     ),
 ];
 
-pub fn knobs(board: &Board) -> Knob {
-    let leaderless = board.is(ProtocolKind::Leaderless);
-    let network = &board.settings.network;
-    let carried = if leaderless {
+pub fn group(ctx: &Board) -> Knob {
+    let is_leaderless = ctx.has_protocol(ProtocolKind::Leaderless);
+    let network = &ctx.settings.network;
+    let write_delay = if is_leaderless {
         &network.w
     } else {
         &network.replication
     };
-    // A scenario may give each leg its own distribution. One number can't change these.
-    let legs = board.at(&fields::LEGS);
-    let own_legs = leaderless && (legs.is_string() || legs.get("w").is_some());
-    let (lag_ms, jitter_tenths) = match carried {
+    // Without a leader, a scenario may give each leg of a request its own delay distribution. One slider can't change these.
+    let legs = ctx.value(&fields::LEGS);
+    let has_leg_delays = is_leaderless && (legs.is_string() || legs.get("w").is_some());
+    let (lag_ms, jitter_tenths) = match write_delay {
         Delay::LogNormal {
             median_ms,
             p99_over_p50,
-        } if !own_legs => (
+        } if !has_leg_delays => (
             median_ms.round() as u64,
             (p99_over_p50 * 10.0).round() as u64,
         ),
         _ => (0, 10),
     };
     let mut knobs = Vec::new();
-    if leaderless {
-        knobs.extend(measured_legs(board, &legs));
+    if is_leaderless {
+        knobs.extend(measured_delay_knobs(ctx, &legs));
     }
     let pointer = fields::REPLICATION_LAG_MS.pointer;
-    let name = if leaderless {
+    let name = if is_leaderless {
         tr!("Delay of a write to a copy")
     } else {
         tr!("Replication lag")
     };
     let change = |ms: u64| KnobChange::set(pointer, ms);
-    knobs.extend((!own_legs).then(|| {
-        Knob::Slider(Slider {
+    if !has_leg_delays {
+        knobs.push(Knob::Slider(Slider {
             note: Some(tr!(
                 "How much later the other replicas show a write. Half of the writes take longer.{next_sentence}",
-                next_sentence = far_away(board, lag_ms)
+                next_sentence = remote_lags_sentence(ctx, lag_ms)
             )),
-            is_told: board.is_story_about(&[pointer]),
-            ..scaled("lag", name, LAGS_MS, lag_ms, ms, change)
-        })
-    }));
-    if board.counts(&fields::LAG_SPIKES) {
-        knobs.extend(board.knobs(&[&fields::SPIKES_TO_MS]));
+            is_featured: ctx.features_any(&[pointer]),
+            ..scale_slider("lag", name, LAGS_MS, lag_ms, format_ms, change)
+        }));
+    }
+    if ctx.has_effect(&fields::LAG_SPIKES) {
+        knobs.extend(ctx.declared_knobs(&[&fields::SPIKES_TO_MS]));
         if let Some(spikes) = network.lag.spikes {
-            knobs.push(board.knob_at(&fields::SPIKES_EVERY_MS, spikes.spells.every_us / 1000));
-            knobs.extend(board.knobs(&[&fields::SPIKES_TOGETHER]));
+            knobs
+                .push(ctx.knob_with_value(&fields::SPIKES_EVERY_MS, spikes.spells.every_us / 1000));
+            knobs.extend(ctx.declared_knobs(&[&fields::SPIKES_TOGETHER]));
         }
     }
-    if board.counts(&fields::LAG_SPLIT) {
-        knobs.extend(places(board));
+    if ctx.has_effect(&fields::LAG_SPLIT) {
+        knobs.extend(lag_split_knobs(ctx));
     }
-    if board.is(ProtocolKind::SingleLeader) {
+    if ctx.has_protocol(ProtocolKind::SingleLeader) {
         knobs.push(Knob::PastedLag);
     }
     let pointer = fields::JITTER.pointer;
     let jitter = narration::quantity::decimal(jitter_tenths, 10);
-    let written = |tenths| format!("×{}", narration::quantity::decimal(tenths, 10));
-    let change = |tenths: u64| KnobChange::set(pointer, fraction(tenths, 10));
-    knobs.extend((!own_legs).then(|| {
-        Knob::Slider(Slider {
+    let label = |tenths| format!("×{}", narration::quantity::decimal(tenths, 10));
+    let change = |tenths: u64| KnobChange::set(pointer, json_ratio(tenths, 10));
+    if !has_leg_delays {
+        knobs.push(Knob::Slider(Slider {
             note: Some(tr!(
                 "One delay in 100 is more than {jitter} times the usual one."
             )),
-            is_told: board.is_story_about(&[pointer]),
-            ..scaled(
+            is_featured: ctx.features_any(&[pointer]),
+            ..scale_slider(
                 "jitter",
                 tr!(context: "name of a setting", "Jitter"),
                 JITTERS_TENTHS,
                 jitter_tenths,
-                written,
+                label,
                 change,
             )
-        })
-    }));
-    knobs.extend(board.knobs(&[&fields::LOSS_PERCENT]));
-    knobs.extend(rare(board));
+        }));
+    }
+    knobs.extend(ctx.declared_knobs(&[&fields::LOSS_PERCENT]));
+    knobs.extend(rarely_used_knobs(ctx));
     Knob::Group(msg!(context: "group of settings", "Network"), knobs)
 }
 
-/// The lag from the first region to each other one, if there are several: the distance is added.
-fn far_away(board: &Board, lag_ms: u64) -> String {
-    let regions = &board.scenario.names.regions;
-    let far = |(to, region): (usize, &String)| {
+/// A sentence with the lag from the first region to each other one, including the distance. Empty if there is only one region.
+fn remote_lags_sentence(ctx: &Board, lag_ms: u64) -> String {
+    let regions = &ctx.scenario.names.regions;
+    let describe = |(to, region): (usize, &String)| {
         let (from, to) = (RegionId(0), RegionId(to as u8));
-        let way_us = board
+        let distance_us = ctx
             .settings
             .network
             .distance_us(from, to, regions.len() as u8);
-        let (lag, region) = (ms(lag_ms + way_us / 1000), name(region));
+        let (lag, region) = (format_ms(lag_ms + distance_us / 1000), name(region));
         tr!(context: "the lag in a region", "{lag} in {region}")
     };
-    let far: Vec<String> = regions.iter().enumerate().skip(1).map(far).collect();
-    if far.is_empty() {
+    let remote_lags: Vec<String> = regions.iter().enumerate().skip(1).map(describe).collect();
+    if remote_lags.is_empty() {
         String::new()
     } else {
-        let lags = joined(&far, &|most, next| tr!(context: "list", "{most}, {next}"));
+        let lags = joined(
+            &remote_lags,
+            &|most, next| tr!(context: "list", "{most}, {next}"),
+        );
         let region = name(&regions[0]);
         format!(
             " {}",
@@ -181,57 +187,57 @@ fn far_away(board: &Board, lag_ms: u64) -> String {
 }
 
 /// The entry that is chosen if the scenario's text has a value that the list does not offer.
-fn own_entry() -> ListEntry {
+fn custom_entry() -> ListEntry {
     ListEntry {
-        value: OWN.to_owned(),
+        value: CUSTOM.to_owned(),
         words: tr!(context: "option of a setting", "as in this scenario’s text").to_owned(),
         change: None,
     }
 }
 
-const OWN: &str = "own";
+const CUSTOM: &str = "own";
 
-/// Where the lag arises. Monitoring shows it as one number.
-fn places(board: &Board) -> Vec<Knob> {
+/// The menu for where the lag arises, and the description of the chosen option. Monitoring shows the lag only as one number.
+fn lag_split_knobs(ctx: &Board) -> Vec<Knob> {
     let pointer = fields::LAG_SPLIT.pointer;
-    let split = board.at(&fields::LAG_SPLIT);
+    let split = ctx.value(&fields::LAG_SPLIT);
     let shares = split.as_object().into_iter().flatten();
-    let shares = shares.map(|(place, share)| (place.as_str(), share.as_f64().unwrap_or(0.0)));
+    let shares = shares.map(|(stage, share)| (stage.as_str(), share.as_f64().unwrap_or(0.0)));
     let shares: Vec<(&str, f64)> = shares.filter(|(_, share)| *share > 0.0).collect();
-    let is_it = |places: &[&str]| {
+    let is_current = |stages: &[&str]| {
         let is_even = shares.iter().all(|(_, share)| *share == shares[0].1);
-        let has = |place: &&str| shares.iter().any(|(other, _)| other == place);
-        is_even && shares.len() == places.len() && places.iter().all(has)
+        let has_share = |stage: &&str| shares.iter().any(|(other, _)| other == stage);
+        is_even && shares.len() == stages.len() && stages.iter().all(has_share)
     };
-    let chosen = PLACES.iter().find(|(places, ..)| is_it(places));
-    let entry = |(places, name, _): &(&[&str], &str, &str)| ListEntry {
-        value: places.join(" "),
-        words: option_words(name).to_owned(),
-        change: Some(if places.is_empty() {
+    let chosen = LAG_SPLITS.iter().find(|(stages, ..)| is_current(stages));
+    let entry = |(stages, name, _): &(&[&str], &str, &str)| ListEntry {
+        value: stages.join(" "),
+        words: option_label(name).to_owned(),
+        change: Some(if stages.is_empty() {
             KnobChange::set(pointer, Json::Null)
         } else {
-            let even = places.iter().map(|place| ((*place).to_owned(), 1.into()));
+            let even = stages.iter().map(|stage| ((*stage).to_owned(), 1.into()));
             KnobChange::set(pointer, even.collect::<Map<String, Json>>())
         }),
     };
-    let own = chosen.is_none().then(own_entry);
+    let custom = chosen.is_none().then(custom_entry);
     let list = List {
         id: "lag-split".to_owned(),
         name: tr!("Where the lag is").to_owned(),
-        entries: PLACES.iter().map(entry).chain(own).collect(),
-        chosen: chosen.map_or_else(|| OWN.to_owned(), |(places, ..)| places.join(" ")),
-        is_told: board.is_story_about(&[pointer]),
+        entries: LAG_SPLITS.iter().map(entry).chain(custom).collect(),
+        chosen: chosen.map_or_else(|| CUSTOM.to_owned(), |(stages, ..)| stages.join(" ")),
+        is_featured: ctx.features_any(&[pointer]),
     };
-    let means = chosen.map(|(.., means)| why(tr(means)));
-    [Knob::List(list)].into_iter().chain(means).collect()
+    let description = chosen.map(|(.., description)| explanation(tr(description)));
+    [Knob::List(list)].into_iter().chain(description).collect()
 }
 
-/// Leaderless: delays that were measured in real systems.
-fn measured_legs(board: &Board, legs: &Json) -> [Knob; 2] {
+/// Without a leader: the menu of delays that were measured in real systems, and their source.
+fn measured_delay_knobs(ctx: &Board, legs: &Json) -> [Knob; 2] {
     let pointer = fields::LEGS.pointer;
-    let entry = |value: &str, words: &str, legs: Json| ListEntry {
+    let entry = |value: &str, label: &str, legs: Json| ListEntry {
         value: value.to_owned(),
-        words: words.to_owned(),
+        words: label.to_owned(),
         change: Some(KnobChange::set(pointer, legs)),
     };
     let mut entries = vec![entry(
@@ -239,12 +245,13 @@ fn measured_legs(board: &Board, legs: &Json) -> [Knob; 2] {
         tr!(context: "option of a setting", "as set below"),
         json!({}),
     )];
-    entries.extend(LEGS.map(|(name, words)| entry(name, option_words(words), name.into())));
+    entries
+        .extend(MEASURED_DELAYS.map(|(name, label)| entry(name, option_label(label), name.into())));
     let chosen = match legs {
         Json::String(name) => name,
         Json::Object(legs) if !legs.is_empty() => {
-            entries.push(own_entry());
-            OWN
+            entries.push(custom_entry());
+            CUSTOM
         }
         _ => "",
     };
@@ -254,7 +261,7 @@ fn measured_legs(board: &Board, legs: &Json) -> [Knob; 2] {
             name: tr!("Measured delays").to_owned(),
             entries,
             chosen: chosen.to_owned(),
-            is_told: board.is_story_about(&[pointer]),
+            is_featured: ctx.features_any(&[pointer]),
         }),
         Knob::Source {
             says: tr!("Fits to measurements, from"),
@@ -264,9 +271,9 @@ fn measured_legs(board: &Board, legs: &Json) -> [Knob; 2] {
     ]
 }
 
-/// The knobs that few visitors need.
-fn rare(board: &Board) -> Vec<Knob> {
-    let mut knobs = board.knobs(&[
+/// The knobs that few users need.
+fn rarely_used_knobs(ctx: &Board) -> Vec<Knob> {
+    let mut knobs = ctx.declared_knobs(&[
         &fields::STREAM_WRITES_PER_S,
         &fields::CLIENT_TIMEOUT_MS,
         &fields::DUPLICATE_PERCENT,
@@ -275,15 +282,15 @@ fn rare(board: &Board) -> Vec<Knob> {
         &fields::CLIENT_MS,
         &fields::PEER_MS,
     ]);
-    knobs.extend(board.options(true));
-    let is_on = board.scenario.shows_clocks();
+    knobs.extend(ctx.option_knobs(OptionSet::Network));
+    let is_on = ctx.scenario.shows_clocks();
     knobs.push(Knob::Switch(super::Switch {
         id: "show-clocks".to_owned(),
         name: tr!("Vector clocks in the diagram").to_owned(),
         is_on,
         note: tr!("Each sending and each arrival gets a counter for each lane, from the top."),
-        is_told: board.is_story_about(&["/show_clocks"]),
-        change: KnobChange::renew("/show_clocks", !is_on),
+        is_featured: ctx.features_any(&["/show_clocks"]),
+        change: KnobChange::set_and_restart("/show_clocks", !is_on),
     }));
     knobs
 }

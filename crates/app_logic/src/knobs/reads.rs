@@ -1,13 +1,17 @@
-//! Where reads go, and what they put up with.
+//! Knobs (controls of the settings panel) for reads: which replica a client asks, and how stale the answer may be.
 
 use replication::scenario::{LeaderReads, ProtocolKind, ReadPath, ReadPolicy, fields};
 use serde_json::{Value as Json, json};
-use text::language::name as shown;
+use text::language::name as translated_name;
 use text::{msg, tr, trn};
 
+use super::context::Board;
 use super::failover::usual_leases;
-use super::parts::{Board, Choice, ChoiceOptions, Knob, KnobChange, Slider, ms, scaled, why};
+use super::knob::{
+    Choice, ChoiceOptions, Knob, KnobChange, Slider, explanation, format_ms, scale_slider,
+};
 
+/// The read policies, each as its value, label and description. The descriptions come from `narration` instead.
 const POLICIES: ChoiceOptions = &[
     ("leader", msg!(context: "option of a setting", "Leader"), ""),
     ("any", msg!(context: "option of a setting", "Any"), ""),
@@ -33,9 +37,10 @@ const POLICIES: ChoiceOptions = &[
         "",
     ),
 ];
-/// Of those, the ones that need no leader’s log.
-const PLAIN: usize = 4;
+/// The first so many [`POLICIES`] work without a single leader's log.
+const BASIC_POLICY_COUNT: usize = 4;
 
+/// What a single leader checks before it answers a read.
 const LEADER_READS: ChoiceOptions = &[
     ("local", msg!(context: "option of a setting", "At once"), ""),
     (
@@ -50,7 +55,7 @@ const LEADER_READS: ChoiceOptions = &[
     ),
 ];
 
-/// If all writes have one order, any node can answer, and can wait for what came before.
+/// The corresponding options if several nodes accept writes, but certify them in one order, as Galera does.
 const CERTIFIED_READS: ChoiceOptions = &[
     ("local", msg!(context: "option of a setting", "At once"), ""),
     (
@@ -60,15 +65,16 @@ const CERTIFIED_READS: ChoiceOptions = &[
     ),
 ];
 
-const BOUNDS_MS: &[u64] = &[
+/// The stops of the sliders for the policy `lag_budget`.
+const LAG_LIMITS_MS: &[u64] = &[
     50, 100, 200, 300, 500, 750, 1000, 1500, 2000, 3000, 5000, 10_000,
 ];
-const BUDGETS_MS: &[u64] = &[0, 50, 100, 200, 300, 500, 1000, 2000, 5000, 10_000];
+const AGE_BUDGETS_MS: &[u64] = &[0, 50, 100, 200, 300, 500, 1000, 2000, 5000, 10_000];
 /// Stands for no limit on the entries that a read may miss.
 const ANY_NUMBER: u64 = 1000;
-const BUDGETS: &[u64] = &[0, 1, 2, 3, 5, 10, 20, 50, 100, ANY_NUMBER];
+const ENTRY_BUDGETS: &[u64] = &[0, 1, 2, 3, 5, 10, 20, 50, 100, ANY_NUMBER];
 
-const OF_A_CHAIN: ChoiceOptions = &[
+const CHAIN_POLICIES: ChoiceOptions = &[
     (
         "leader",
         msg!(context: "option of a setting", "The tail"),
@@ -79,71 +85,72 @@ const OF_A_CHAIN: ChoiceOptions = &[
     POLICIES[3],
 ];
 
-/// Two budgets, as a scenario has them.
+/// Two read paths (kinds of read with their own staleness budget), as a scenario file has them.
 const PATHS_EXAMPLE: &str = "\"paths\": [{ \"name\": \"feed\", \"max_ms\": 1000 }, { \"name\": \"balance\", \"max_ms\": 0 }]";
 
-/// `None` if every request goes to a proxy, or each client asks the copies itself.
-pub fn knobs(board: &Board) -> Option<Knob> {
-    if !board.counts(&fields::READ_POLICY) {
+/// The choice of the read policy. `None` if every request goes to a proxy, or each client asks the copies itself.
+pub fn policy_choice(ctx: &Board) -> Option<Knob> {
+    if !ctx.has_effect(&fields::READ_POLICY) {
         return None;
     }
-    let policy = board.settings.reads;
-    let is_chain = board.scenario.is_chain();
-    let options = match board.kind() {
-        _ if is_chain => OF_A_CHAIN,
+    let policy = ctx.settings.reads;
+    let is_chain = ctx.scenario.is_chain();
+    let options = match ctx.protocol() {
+        _ if is_chain => CHAIN_POLICIES,
         ProtocolKind::SingleLeader => POLICIES,
-        ProtocolKind::MultiLeader => &POLICIES[..PLAIN],
-        ProtocolKind::Leaderless => &POLICIES[1..PLAIN],
+        ProtocolKind::MultiLeader => &POLICIES[..BASIC_POLICY_COUNT],
+        ProtocolKind::Leaderless => &POLICIES[1..BASIC_POLICY_COUNT],
     };
-    let means = if is_chain && policy == ReadPolicy::Leader {
-        tr(OF_A_CHAIN[0].2).to_owned()
+    let description = if is_chain && policy == ReadPolicy::Leader {
+        let (_, _, tail_description) = CHAIN_POLICIES[0];
+        tr(tail_description).to_owned()
     } else {
-        narration::reads_words(policy, board.kind())
+        narration::reads_words(policy, ctx.protocol())
     };
     let chosen = match policy {
         // Where nobody leads there is no leader to ask.
-        ReadPolicy::Leader if board.is(ProtocolKind::Leaderless) => "any",
-        _ => board.chosen(&fields::READ_POLICY),
+        ReadPolicy::Leader if ctx.has_protocol(ProtocolKind::Leaderless) => "any",
+        _ => ctx.chosen_name(&fields::READ_POLICY),
     };
-    let legend = match board.kind() {
+    let label = match ctx.protocol() {
         ProtocolKind::Leaderless => tr!("Requests go to"),
         _ => tr!("Reads go to"),
     };
-    let mut more = Vec::new();
-    if board.counts(&fields::LEADER_READS) && !is_chain {
-        more = of_policy(board, policy);
-        more.push(leader_reads(board));
+    let mut children = Vec::new();
+    if ctx.has_effect(&fields::LEADER_READS) && !is_chain {
+        children = policy_knobs(ctx, policy);
+        children.push(leader_reads_choice(ctx));
     }
     let changes = options.iter();
-    let changes = changes.map(|(policy, ..)| KnobChange::of(&fields::READ_POLICY, *policy));
+    let changes = changes.map(|(policy, ..)| KnobChange::for_field(&fields::READ_POLICY, *policy));
     Some(Knob::Choice(Choice {
         id: "reads",
-        legend,
+        label,
         options,
         changes: changes.collect(),
         chosen: chosen.to_owned(),
-        means: Some(means),
-        is_told: board.is_told(&fields::READ_POLICY),
-        more,
+        description: Some(description),
+        is_featured: ctx.features(&fields::READ_POLICY),
+        children,
         ..Choice::default()
     }))
 }
 
 /// The other settings of the chosen policy.
-fn of_policy(board: &Board, policy: ReadPolicy) -> Vec<Knob> {
+fn policy_knobs(ctx: &Board, policy: ReadPolicy) -> Vec<Knob> {
     match policy {
-        ReadPolicy::LeaderAfterWrite { .. } => board.knobs(&[&fields::WINDOW_MS]),
-        ReadPolicy::SessionToken { .. } => board.knobs(&[&fields::WAIT_MS, &fields::TOKEN]),
+        ReadPolicy::LeaderAfterWrite { .. } => ctx.declared_knobs(&[&fields::WINDOW_MS]),
+        ReadPolicy::SessionToken { .. } => ctx.declared_knobs(&[&fields::WAIT_MS, &fields::TOKEN]),
         ReadPolicy::LagBudget {
             evict_us,
             return_us,
             ..
         } => {
-            let paths = 0..board.settings.paths.len();
-            let mut knobs: Vec<Knob> = paths.flat_map(|path| read_path(board, path)).collect();
-            knobs.push(why(tr!("Each kind of read can have its own budget. To add one, open “Write” and list them all under “reads”: {PATHS_EXAMPLE}.")));
-            knobs.extend(bounds(board, evict_us / 1000, return_us / 1000));
-            knobs.extend(board.knobs(&[&fields::REPORT_MS]));
+            let paths = 0..ctx.settings.paths.len();
+            let mut knobs: Vec<Knob> = paths.flat_map(|path| budget_sliders(ctx, path)).collect();
+            knobs.push(explanation(tr!("Each kind of read can have its own budget. To add one, open “Write” and list them all under “reads”: {PATHS_EXAMPLE}.")));
+            knobs.extend(lag_limit_sliders(ctx, evict_us / 1000, return_us / 1000));
+            knobs.extend(ctx.declared_knobs(&[&fields::REPORT_MS]));
             knobs
         }
         _ => Vec::new(),
@@ -151,10 +158,10 @@ fn of_policy(board: &Board, policy: ReadPolicy) -> Vec<Knob> {
 }
 
 /// What a leader does before it answers.
-fn leader_reads(board: &Board) -> Knob {
-    let fenced = board.settings.fencing.is_some();
-    let reads = board.settings.leader_reads;
-    let (legend, options, means) = if board.is(ProtocolKind::SingleLeader) {
+fn leader_reads_choice(ctx: &Board) -> Knob {
+    let is_fenced = ctx.settings.fencing.is_some();
+    let reads = ctx.settings.leader_reads;
+    let (label, options, description) = if ctx.has_protocol(ProtocolKind::SingleLeader) {
         (
             tr!("How a leader answers a read"),
             LEADER_READS,
@@ -176,115 +183,118 @@ fn leader_reads(board: &Board) -> Knob {
             },
         )
     };
-    let change = |(how, ..): &(&'static str, _, _)| {
-        let mut changes = vec![(fields::LEADER_READS.pointer.to_owned(), Json::from(*how))];
+    let change = |(option, ..): &(&'static str, _, _)| {
+        let mut changes = vec![(fields::LEADER_READS.pointer.to_owned(), Json::from(*option))];
         // There are leases only where old leaders are fenced off.
-        if *how == "lease" && !fenced {
-            changes.push((fields::FENCING.pointer.to_owned(), usual_leases(board)));
+        if *option == "lease" && !is_fenced {
+            changes.push((fields::FENCING.pointer.to_owned(), usual_leases(ctx)));
         }
         KnobChange::Set(changes)
     };
-    let chosen = board.chosen(&fields::LEADER_READS);
+    let chosen = ctx.chosen_name(&fields::LEADER_READS);
     Knob::Choice(Choice {
         id: "leader-reads",
-        legend,
+        label,
         options,
         changes: options.iter().map(change).collect(),
         chosen: chosen.to_owned(),
-        means: Some(means.to_owned()),
-        is_told: board.is_told(&fields::LEADER_READS),
-        more: board.knobs(&[&fields::FOLLOWERS_CONFIRM]),
+        description: Some(description.to_owned()),
+        is_featured: ctx.features(&fields::LEADER_READS),
+        children: ctx.declared_knobs(&[&fields::FOLLOWERS_CONFIRM]),
         ..Choice::default()
     })
 }
 
 /// The lag at which clients stop reading from a replica, and the lag at which they begin again,
 /// which is never higher.
-fn bounds(board: &Board, evict_ms: u64, return_ms: u64) -> [Knob; 2] {
+fn lag_limit_sliders(ctx: &Board, evict_ms: u64, return_ms: u64) -> [Knob; 2] {
     let set = |evict_ms: u64, return_ms: u64| {
         KnobChange::Set(vec![
             (fields::EVICT_MS.pointer.to_owned(), evict_ms.into()),
             (fields::RETURN_MS.pointer.to_owned(), return_ms.into()),
         ])
     };
-    let is_told = board.is_story_about(&[fields::EVICT_MS.pointer, fields::RETURN_MS.pointer]);
-    let bound = |slider: Slider, note: &str| {
+    let is_featured = ctx.features_any(&[fields::EVICT_MS.pointer, fields::RETURN_MS.pointer]);
+    let with_note = |slider: Slider, note: &str| {
         Knob::Slider(Slider {
             note: Some(note.to_owned()),
-            is_told,
+            is_featured,
             ..slider
         })
     };
-    let evict = scaled(
+    let evict_slider = scale_slider(
         "evict",
         tr!("No reads above a lag of"),
-        BOUNDS_MS,
+        LAG_LIMITS_MS,
         evict_ms,
-        ms,
-        |evict| set(evict, return_ms.min(evict)),
+        format_ms,
+        |ms| set(ms, return_ms.min(ms)),
     );
-    let back = scaled(
+    let return_slider = scale_slider(
         "return",
         tr!("Read again below a lag of"),
-        BOUNDS_MS,
+        LAG_LIMITS_MS,
         return_ms,
-        ms,
-        |back| set(evict_ms.max(back), back),
+        format_ms,
+        |ms| set(evict_ms.max(ms), ms),
     );
     [
-        bound(
-            evict,
+        with_note(
+            evict_slider,
             tr!("Nobody reads from a replica that reports more lag than this."),
         ),
-        bound(
-            back,
+        with_note(
+            return_slider,
             tr!("Set this below the other limit, so that a replica does not flip in and out."),
         ),
     ]
 }
 
 /// How stale the answers of a read path may be.
-fn read_path(board: &Board, number: usize) -> Vec<Knob> {
-    let paths = &board.settings.paths;
+fn budget_sliders(ctx: &Board, number: usize) -> Vec<Knob> {
+    let paths = &ctx.settings.paths;
     let path = &paths[number];
-    // The whole list is written: it may not stand in the scenario yet.
-    let written = |path: &ReadPath| json!({ "name": path.name, "max_ms": path.max_us.map(|us| us / 1000), "max_entries": path.max_entries });
-    let written: Vec<Json> = paths.iter().map(written).collect();
-    let with = |field: &str, value: Json| {
-        let mut paths = written.clone();
+    // Each change writes the whole list, because the scenario's document may not have it yet.
+    let to_json = |path: &ReadPath| json!({ "name": path.name, "max_ms": path.max_us.map(|us| us / 1000), "max_entries": path.max_entries });
+    let paths_json: Vec<Json> = paths.iter().map(to_json).collect();
+    let set_field = |field: &str, value: Json| {
+        let mut paths = paths_json.clone();
         paths[number][field] = value;
-        KnobChange::of(&fields::PATHS, paths)
+        KnobChange::for_field(&fields::PATHS, paths)
     };
-    let is_told = board.is_told(&fields::PATHS);
+    let is_featured = ctx.features(&fields::PATHS);
     let mut knobs = Vec::new();
     if let Some(us) = path.max_us {
         let id = format!("max_ms-{number}");
-        let name = tr!("“{read}”: how old it may be", read = shown(&path.name));
-        let change = |ms: u64| with("max_ms", ms.into());
+        let name = tr!(
+            "“{read}”: how old it may be",
+            read = translated_name(&path.name)
+        );
+        let change = |ms: u64| set_field("max_ms", ms.into());
         knobs.push(Knob::Slider(Slider {
-            is_told,
-            ..scaled(id, name, BUDGETS_MS, us / 1000, ms, change)
+            is_featured,
+            ..scale_slider(id, name, AGE_BUDGETS_MS, us / 1000, format_ms, change)
         }));
     }
     let id = format!("max_entries-{number}");
     let name = tr!(
         "“{read}”: how many writes it may miss",
-        read = shown(&path.name)
+        read = translated_name(&path.name)
     );
-    let words = |entries: u64| match entries {
+    let label = |entries: u64| match entries {
         ANY_NUMBER => tr!(context: "value of a setting", "any number").to_owned(),
         entries => trn!(context: "of a log", entries, "{entries} entry", "{entries} entries"),
     };
-    // A budget has at least one of the two.
-    let has_other = path.max_us.is_some();
+    // A budget needs at least one limit: on the age, or on the missed entries.
+    let has_age_limit = path.max_us.is_some();
     let change = |entries: u64| match entries {
-        ANY_NUMBER if has_other => with("max_entries", Json::Null),
-        entries => with("max_entries", entries.into()),
+        ANY_NUMBER if has_age_limit => set_field("max_entries", Json::Null),
+        entries => set_field("max_entries", entries.into()),
     };
     let value = path.max_entries.map_or(ANY_NUMBER, u64::from);
     knobs.push(Knob::Slider(Slider {
-        is_told: is_told && path.max_entries.is_some(),
-        ..scaled(id, name, BUDGETS, value, words, change)
+        is_featured: is_featured && path.max_entries.is_some(),
+        ..scale_slider(id, name, ENTRY_BUDGETS, value, label, change)
     }));
     knobs
 }

@@ -3,7 +3,7 @@
 /// A system, and its name for a setting.
 pub type RealName = (&'static str, &'static str);
 
-/// By the id of the knob.
+/// The real names of each setting, by the ID of its knob (its control in the settings panel).
 #[rustfmt::skip]
 pub(super) const ALL: &[(&str, &[RealName])] = &[
     ("done", &[("PostgreSQL", "synchronous_standby_names"), ("MySQL", "rpl_semi_sync_source_enabled"), ("MongoDB", "w"), ("Kafka", "acks"), ("Redis", "WAIT")]),
@@ -35,8 +35,8 @@ pub(super) const ALL: &[(&str, &[RealName])] = &[
     ("backup-point", &[("PostgreSQL", "archive_mode"), ("DynamoDB", "PointInTimeRecoveryEnabled")]),
 ];
 
-/// The names of the knob with this id.
-pub(super) fn of(id: &str) -> &'static [RealName] {
-    let found = ALL.iter().find(|(of, _)| *of == id);
+/// The real names for the knob with this ID.
+pub(super) fn for_knob(id: &str) -> &'static [RealName] {
+    let found = ALL.iter().find(|(knob_id, _)| *knob_id == id);
     found.map_or(&[], |(_, names)| names)
 }

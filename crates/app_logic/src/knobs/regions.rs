@@ -1,45 +1,48 @@
-//! Where replicas and clients are, and how far apart regions are.
+//! Knobs (controls of the settings panel) for regions: how many there are, which one each client is in, and their distances.
 
 use replication::primitives::ids::RegionId;
 use replication::scenario::{ProtocolKind, fields};
 use serde_json::{Value as Json, json};
-use text::language::name as shown;
+use text::language::name as translated_name;
 use text::{msg, tr};
 
-use super::parts::{Board, Knob, KnobChange, List, ListEntry, Slider, counted, fraction, scaled};
+use super::context::Board;
+use super::knob::{
+    Knob, KnobChange, List, ListEntry, Slider, count_slider, json_ratio, scale_slider,
+};
 use crate::scenario_changes::reshape::Reshape;
 
 /// The distances that a slider offers, in tenths of a millisecond.
-const DISTANCES: &[u64] = &[
+const DISTANCES_TENTHS: &[u64] = &[
     0, 5, 10, 20, 60, 100, 200, 400, 500, 750, 1000, 1500, 2000, 3000, 5000, 10_000,
 ];
 /// With more regions than this, one slider stands for all pairs.
-const PAIRED_MAX: u8 = 3;
+const PAIRWISE_REGIONS_MAX: u8 = 3;
 
-pub fn knobs(board: &Board) -> Knob {
-    let structure = board.structure();
+pub fn group(ctx: &Board) -> Knob {
+    let structure = ctx.structure();
     let mut knobs = Vec::new();
-    if !board.is(ProtocolKind::MultiLeader) {
-        knobs.push(count(board));
+    if !ctx.has_protocol(ProtocolKind::MultiLeader) {
+        knobs.push(count_knob(ctx));
     }
     if structure.regions > 1 {
-        knobs.extend((0..board.scenario.clients.len()).map(|client| home(board, client)));
+        knobs.extend((0..ctx.scenario.clients.len()).map(|client| client_region_menu(ctx, client)));
     }
-    if board.counts(&fields::DISTANCES) {
-        knobs.extend(distances(board));
+    if ctx.has_effect(&fields::DISTANCES) {
+        knobs.extend(distance_sliders(ctx));
     }
     Knob::Group(msg!(context: "group of settings", "Regions"), knobs)
 }
 
-fn count(board: &Board) -> Knob {
-    let structure = board.structure();
+fn count_knob(ctx: &Board) -> Knob {
+    let structure = ctx.structure();
     let nodes = u64::from(structure.nodes);
     let change = |regions: u32| {
         let regions = u64::from(regions);
         KnobChange::Reshape(Reshape::Regions(regions, nodes.max(regions)))
     };
     let value = u32::from(structure.regions);
-    let mut slider = counted(
+    let mut slider = count_slider(
         "regions",
         tr!(context: "name of a setting", "Regions"),
         (1, 6),
@@ -54,23 +57,22 @@ fn count(board: &Board) -> Knob {
     })
 }
 
-/// The region of a client.
-fn home(board: &Board, client: usize) -> Knob {
-    let scenario = board.scenario;
+fn client_region_menu(ctx: &Board, client: usize) -> Knob {
+    let scenario = ctx.scenario;
     let region = scenario.structure.region_by_client[client];
     let chosen = &scenario.names.regions[usize::from(region.0)];
     let id = format!("region-{client}");
-    let name = tr!(context: "before a list of regions", "{who} is in", who = shown(&scenario.names.clients[client]));
+    let name = tr!(context: "before a list of regions", "{who} is in", who = translated_name(&scenario.names.clients[client]));
     let pointer = format!("/clients/{client}/region");
     Knob::List(List {
-        is_told: false,
-        ..region_list(board, id, name, &pointer, chosen)
+        is_featured: false,
+        ..region_list(ctx, id, name, &pointer, chosen)
     })
 }
 
-/// A list of all regions. The chosen region is written at `pointer`, and starts a new run.
+/// A menu of all regions. Choosing one writes it at `pointer`, and starts a new run.
 pub fn region_list(
-    board: &Board,
+    ctx: &Board,
     id: impl Into<String>,
     name: impl Into<String>,
     pointer: &str,
@@ -78,40 +80,44 @@ pub fn region_list(
 ) -> List {
     let entry = |region: &String| ListEntry {
         value: region.clone(),
-        words: shown(region).to_owned(),
-        change: Some(KnobChange::renew(pointer, region.as_str())),
+        words: translated_name(region).to_owned(),
+        change: Some(KnobChange::set_and_restart(pointer, region.as_str())),
     };
     List {
         id: id.into(),
         name: name.into(),
-        entries: board.scenario.names.regions.iter().map(entry).collect(),
+        entries: ctx.scenario.names.regions.iter().map(entry).collect(),
         chosen: chosen.to_owned(),
-        is_told: board.is_story_about(&[pointer]),
+        is_featured: ctx.features_any(&[pointer]),
     }
 }
 
 /// The one-way delay between each two regions, or one delay for all pairs.
-fn distances(board: &Board) -> Vec<Knob> {
-    let regions = &board.scenario.names.regions;
+fn distance_sliders(ctx: &Board) -> Vec<Knob> {
+    let regions = &ctx.scenario.names.regions;
     let count = regions.len() as u8;
-    let network = &board.settings.network;
-    let between = |from: u8, to: u8| network.distance_us(RegionId(from), RegionId(to), count) / 100;
+    let network = &ctx.settings.network;
+    let distance_tenths =
+        |from: u8, to: u8| network.distance_us(RegionId(from), RegionId(to), count) / 100;
     let slider = |id: String, name: String, value: u64, change: &dyn Fn(u64) -> KnobChange| {
-        let written = |tenths| format!("{} ms", narration::quantity::decimal(tenths, 10));
+        let label = |tenths| format!("{} ms", narration::quantity::decimal(tenths, 10));
         Knob::Slider(Slider {
-            is_told: board.is_story_about(&["/network/distance_ms", "/network/distances"]),
-            ..scaled(id, name, DISTANCES, value, written, change)
+            is_featured: ctx.features_any(&["/network/distance_ms", "/network/distances"]),
+            ..scale_slider(id, name, DISTANCES_TENTHS, value, label, change)
         })
     };
-    if count > PAIRED_MAX {
+    if count > PAIRWISE_REGIONS_MAX {
         let name = tr!("Between any two regions, one way").to_owned();
         return vec![slider(
             "distance".to_owned(),
             name,
-            between(0, 1),
+            distance_tenths(0, 1),
             &|tenths| {
                 KnobChange::Set(vec![
-                    (fields::DISTANCE_MS.pointer.to_owned(), fraction(tenths, 10)),
+                    (
+                        fields::DISTANCE_MS.pointer.to_owned(),
+                        json_ratio(tenths, 10),
+                    ),
                     (fields::DISTANCES.pointer.to_owned(), json!([])),
                 ])
             },
@@ -119,21 +125,21 @@ fn distances(board: &Board) -> Vec<Knob> {
     }
     let pairs = (0..count).flat_map(|from| (from + 1..count).map(move |to| (from, to)));
     let name = |region: u8| regions[usize::from(region)].as_str();
-    let written: Vec<Json> = pairs
+    let distances_json: Vec<Json> = pairs
         .clone()
-        .map(|(from, to)| json!({ "between": [name(from), name(to)], "ms": fraction(between(from, to), 10) }))
+        .map(|(from, to)| json!({ "between": [name(from), name(to)], "ms": json_ratio(distance_tenths(from, to), 10) }))
         .collect();
     let pair = |(number, (from, to)): (usize, (u8, u8))| {
         let id = format!("distance-{number}");
-        let words = tr!(
+        let title = tr!(
             "{region} to {other}, one way",
-            region = shown(name(from)),
-            other = shown(name(to))
+            region = translated_name(name(from)),
+            other = translated_name(name(to))
         );
-        slider(id, words, between(from, to), &|tenths| {
-            let mut distances = written.clone();
-            distances[number]["ms"] = fraction(tenths, 10);
-            KnobChange::of(&fields::DISTANCES, distances)
+        slider(id, title, distance_tenths(from, to), &|tenths| {
+            let mut distances = distances_json.clone();
+            distances[number]["ms"] = json_ratio(tenths, 10);
+            KnobChange::for_field(&fields::DISTANCES, distances)
         })
     };
     pairs.enumerate().map(pair).collect()

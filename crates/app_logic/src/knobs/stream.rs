@@ -1,41 +1,43 @@
-//! One leader: what the stream carries, when a write becomes visible, and how far back a log reaches.
+//! Knobs (controls of the settings panel) for a single leader's replication log: what it carries, when a write becomes visible,
+//! and how many entries it keeps.
 
 use replication::primitives::ids::NodeId;
 use replication::scenario::fields;
 use serde_json::Value as Json;
 use text::{msg, tr};
 
-use super::parts::{Board, Knob, KnobChange, Switch};
+use super::context::{Board, OptionSet};
+use super::knob::{Knob, KnobChange, Switch};
 
-pub fn knobs(board: &Board) -> Knob {
-    let mut knobs = board.knobs(&[&fields::STREAM]);
-    if board.counts(&fields::UPGRADED) {
-        let replicas = board.structure().replicas();
-        knobs.extend(replicas.map(|node| upgraded(board, node)));
+pub fn group(ctx: &Board) -> Knob {
+    let mut knobs = ctx.declared_knobs(&[&fields::STREAM]);
+    if ctx.has_effect(&fields::UPGRADED) {
+        let replicas = ctx.structure().replicas();
+        knobs.extend(replicas.map(|node| upgraded_switch(ctx, node)));
     }
-    let visible = fields::VISIBLE.name_of(board.settings.visible);
+    let visible = fields::VISIBLE.name_of(ctx.settings.visible);
     knobs.push(Knob::Choice(
-        board.choice(&fields::VISIBLE, visible.unwrap_or_default()),
+        ctx.choice(&fields::VISIBLE, visible.unwrap_or_default()),
     ));
-    knobs.extend(board.knobs(&[
+    knobs.extend(ctx.declared_knobs(&[
         &fields::DISK_MS,
         &fields::FLUSH_MS,
         &fields::APPLY_MS,
         &fields::LOG_KEEPS,
         &fields::SNAPSHOT_MS,
     ]));
-    knobs.extend(board.options(false));
+    knobs.extend(ctx.option_knobs(OptionSet::NonNetwork));
     Knob::Group(msg!(context: "group of settings", "Log and disks"), knobs)
 }
 
 /// A switch for whether a replica has another storage version.
-fn upgraded(board: &Board, node: NodeId) -> Knob {
-    let names = &board.scenario.names;
-    let before = board.settings.upgraded;
-    let after = before ^ node.bit();
-    let replicas = board.structure().replicas();
-    let list = replicas.filter(|other| after & other.bit() != 0);
-    let list: Vec<Json> = list
+fn upgraded_switch(ctx: &Board, node: NodeId) -> Knob {
+    let names = &ctx.scenario.names;
+    let upgraded_mask = ctx.settings.upgraded;
+    let toggled_mask = upgraded_mask ^ node.bit();
+    let replicas = ctx.structure().replicas();
+    let toggled = replicas.filter(|other| toggled_mask & other.bit() != 0);
+    let toggled: Vec<Json> = toggled
         .map(|other| names.nodes[usize::from(other.0)].as_str().into())
         .collect();
     Knob::Switch(Switch {
@@ -44,9 +46,9 @@ fn upgraded(board: &Board, node: NodeId) -> Knob {
             "{replica} has the new storage version",
             replica = names.node(node)
         ),
-        is_on: before & node.bit() != 0,
+        is_on: upgraded_mask & node.bit() != 0,
         note: "",
-        is_told: board.is_told(&fields::UPGRADED),
-        change: KnobChange::of(&fields::UPGRADED, list),
+        is_featured: ctx.features(&fields::UPGRADED),
+        change: KnobChange::for_field(&fields::UPGRADED, toggled),
     })
 }

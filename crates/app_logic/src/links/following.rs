@@ -1,4 +1,4 @@
-//! How the browser's URL follows the playground, and when that adds an entry to its history.
+//! Decides when the browser's URL is updated to match the playground, and when that adds a history entry.
 
 use super::address::{Address, LinkedMoment, Made, Play};
 use crate::store::{Generation, PageState, RunPicture};
@@ -9,8 +9,9 @@ pub const MOMENT_INTERVAL_MS: u32 = 1_000;
 /// Remembers the state for which the URL was last read or written.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct UrlFollower {
+    /// [`PageState::edits`] at that time.
     edits: u32,
-    /// `None` while the URL is as somebody typed it.
+    /// The run's generation and the state's revision when the URL was written. `None` while the URL is as somebody typed it.
     written: Option<(Generation, u32)>,
 }
 
@@ -31,7 +32,7 @@ impl UrlFollower {
         }
     }
 
-    /// The last URL at the cursor, if only time has passed in live traffic. That saves building the round again.
+    /// The `last` URL with the cursor's time, if only time has passed in live traffic. That saves building the round again.
     pub fn moved_on(self, state: &PageState, last: &Address) -> Option<Address> {
         let is_same = self.written == Some((state.generation, state.revision));
         (is_same && state.is_traffic_running()).then(|| {
@@ -45,7 +46,7 @@ impl UrlFollower {
         })
     }
 
-    /// Whether Back should return from `new` to `old`. It undoes the visitor's clicks, and not the end of a round.
+    /// Whether the change from `old` to `new` gets a history entry. Back undoes the user's clicks, but not the end of a round.
     pub fn adds_entry(self, state: &PageState, old: &Address, new: &Address) -> bool {
         let shows_all_modes = |address: &Address| address.picture == RunPicture::AllModes;
         let is_edited = state.edits != self.edits;
@@ -55,13 +56,13 @@ impl UrlFollower {
     }
 }
 
-/// Whether the URL follows a state. It keeps the visitor's own round while an example from another one is shown, and their
-/// own moment during a replay after which the traffic goes on.
+/// Whether the URL should be updated for this state. The URL keeps the user's own round while an example from another one is
+/// shown, and their own moment during a replay after which the traffic resumes.
 pub fn is_followed(state: &PageState) -> bool {
     state.own_round.is_none() && !(state.replay.is_some() && state.is_traffic_running())
 }
 
-/// When the URL of a playground plays, outside a figure.
+/// The parameter `play` for the URL of a playground that is not an embedded figure.
 pub fn play_of(state: &PageState) -> Play {
     if state.can_pause() {
         Play::Seen

@@ -1,16 +1,16 @@
-//! A link that opens the checker with a history: `history?v=1&text=…&primary=1`.
+//! The link that opens the history checker with a history (a log of reads and writes): `history?v=1&text=…&primary=1`.
 
 use text::address::{Fragment, HISTORY_EXAMPLE, Page, refusal};
 
 use super::address::{pack, unpack};
 use crate::history_report::{EXAMPLE_NAMES, example};
 
-/// The parts of such a link.
+/// The parameters of such a link.
 pub(super) const PARTS: [&str; 3] = ["v", "text", "primary"];
 /// The version that is written, and the newest that is read.
 const VERSION: &str = "1";
 
-/// What the checker judges.
+/// The checker's input.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct LinkedHistory {
     /// The history.
@@ -20,7 +20,7 @@ pub struct LinkedHistory {
 }
 
 impl LinkedHistory {
-    /// Its link. A history of the library is named, and any other is packed.
+    /// The link's URL fragment. A built-in example is referred to by name, and any other history is packed into the link.
     pub fn fragment(&self) -> Fragment {
         let mut names = EXAMPLE_NAMES.iter();
         let fragment = match names.find(|name| example(name) == Ok(&self.text)) {
@@ -36,7 +36,7 @@ impl LinkedHistory {
     /// The history of a link, if it has one.
     ///
     /// # Errors
-    /// One that names the part, its value and what is allowed.
+    /// If a parameter is invalid. The error names the parameter, its value and what is allowed.
     pub fn read(fragment: &Fragment) -> Result<Option<Self>, String> {
         if let Some(version) = fragment.part("v").filter(|version| *version != VERSION) {
             return Err(refusal("v", version, "this site has only version 1"));

@@ -1,4 +1,4 @@
-//! The messages between a figure and the page around it. `docs/addresses.md` lists them for authors.
+//! The `postMessage` protocol between an embedded figure and its host page. `docs/addresses.md` lists the messages for authors.
 //!
 //! Each message is an object with `replicascope`, which is [`VERSION`], a `type`, and the fields of that type.
 
@@ -24,11 +24,11 @@ pub const MAX: usize = 1 << 20;
 /// What the page around a figure asks for.
 #[derive(Clone, Debug, PartialEq)]
 pub enum HostRequest {
-    /// Let time run.
+    /// Start playback.
     Play,
-    /// Its slide has appeared.
+    /// The slide with the figure has appeared.
     Shown,
-    /// Stop time.
+    /// Pause playback.
     Pause,
     /// Send a picture of the stage, or of the diagram in its place.
     Picture,
@@ -46,8 +46,8 @@ pub enum HostRequest {
     Theme(Theme),
 }
 
-/// Reads a message, as JSON; `None` if it is not for a figure. It is not derived, because each error quotes the wrong
-/// value, whatever its type.
+/// Parses a JSON message. `None` if it is not meant for a figure. The parser is not derived, because each error quotes the
+/// wrong value, whatever its type.
 ///
 /// # Errors
 /// If a field is wrong. The error names the field, its value and what is allowed.
@@ -61,7 +61,7 @@ pub fn read(text: &str) -> Option<Result<HostRequest, String>> {
     }
     let version = message.get("replicascope")?;
     let request = match version.as_u64() {
-        Some(version) if version == u64::from(VERSION) => request(&message),
+        Some(version) if version == u64::from(VERSION) => parse_request(&message),
         _ => Err(format!(
             "replicascope: {version} is not allowed. Write {VERSION}"
         )),
@@ -69,7 +69,7 @@ pub fn read(text: &str) -> Option<Result<HostRequest, String>> {
     Some(request)
 }
 
-fn request(message: &Json) -> Result<HostRequest, String> {
+fn parse_request(message: &Json) -> Result<HostRequest, String> {
     let kind = &message["type"];
     Ok(match kind.as_str() {
         Some("play") => HostRequest::Play,
@@ -124,7 +124,7 @@ fn request(message: &Json) -> Result<HostRequest, String> {
     })
 }
 
-/// What a figure tells the page around it. The names of variants and fields are released.
+/// What a figure tells its host page. The names of variants and fields are public API.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[serde(tag = "type", rename_all = "snake_case")]
 #[expect(missing_docs, reason = "`docs/addresses.md` describes each message")]
@@ -275,18 +275,18 @@ impl HostState {
     pub fn news(&mut self, run: &dyn Run, address: &str, has_ended: bool) -> Vec<HostEvent> {
         let (now, seed) = (run.now(), run.seed());
         let at_ms = now.0 as f64 / 1000.0;
-        let mut news = Vec::new();
+        let mut events = Vec::new();
         if self.address.as_deref() != Some(address) {
             let address = address.to_owned();
             let before = std::mem::take(self);
             self.address = Some(address.clone());
-            news.push(match before.address {
+            events.push(match before.address {
                 None => HostEvent::Ready { address, seed },
                 Some(_) => HostEvent::Changed { address, seed },
             });
         }
         if self.cursor.replace(now) != Some(now) {
-            news.push(HostEvent::Cursor { at_ms });
+            events.push(HostEvent::Cursor { at_ms });
         }
         let broken = Promise::STANDARD
             .into_iter()
@@ -294,7 +294,7 @@ impl HostState {
         let broken: BTreeSet<Promise> = broken.collect();
         for promise in broken.difference(&self.broken) {
             let promise = promise.name();
-            news.push(HostEvent::Broken { promise, at_ms });
+            events.push(HostEvent::Broken { promise, at_ms });
         }
         self.broken = broken;
         if has_ended && !self.has_ended {
@@ -306,10 +306,10 @@ impl HostState {
                 _ if unsure.contains(&promise) => "unknown",
                 _ => "kept",
             });
-            news.push(HostEvent::Ended { verdicts, unsure });
+            events.push(HostEvent::Ended { verdicts, unsure });
         }
         self.has_ended = has_ended;
-        news
+        events
     }
 }
 

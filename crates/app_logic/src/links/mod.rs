@@ -1,4 +1,4 @@
-//! How a run enters and leaves the page: as an address, or in messages to the page around a figure.
+//! How a run enters and leaves the page: in URLs, in embed codes, and in messages to the page that embeds a figure.
 
 pub mod address;
 pub mod following;

@@ -1,4 +1,5 @@
-//! What a page shares. Its link, its embed codes and its package are all made from one [`Shareable`].
+//! The model of the Share dialog. The link, the embed codes and the SCORM package (for a learning platform) are all made from
+//! one [`Shareable`]. A *figure* is a run that is embedded in another page.
 
 use std::sync::Arc;
 
@@ -13,36 +14,36 @@ use super::history::LinkedHistory;
 use crate::store::PageState;
 use crate::writing::story_of;
 
-/// What [`Shareable::class_link`] is called.
+/// The label of [`Shareable::class_link`].
 pub const CLASS_LINK: &str = msg!("One link for the class. Each student gets other questions.");
 
-/// What is on a page, as far as others can get it.
+/// The content of the current page that can be shared.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Shareable {
     /// A story or the playground, perhaps with a second run beside it.
     Run(SharedRun),
-    /// An exercise or a puzzle, as it was before the visitor tried it.
+    /// An exercise or a puzzle, as it was before the user tried it.
     Exercise(SharedRun),
-    /// The text in Write. Its link leads to the editor, and its figure shows its run.
+    /// The text in the editor. Its link leads to the editor, and its figure shows its run.
     Draft(SharedRun),
-    /// The table of Compare.
+    /// The table of designs on the page Compare.
     Designs(Box<Address>),
-    /// A question of Practice.
+    /// A quiz question on the page Practice.
     Question(Fragment),
     /// The history in the checker. `None` if it is too long for a link.
     History(Option<LinkedHistory>),
-    /// A page whose own URL says all.
+    /// Any other page, which its own URL describes completely.
     Page(Fragment),
 }
 
-/// A run that can be a figure.
+/// A run that can be embedded as a figure.
 #[derive(Clone, Debug, PartialEq)]
 pub struct SharedRun {
-    /// Its address from the start.
+    /// The address of the run at its start.
     pub start: Box<Address>,
-    /// Its address at the cursor, unless that is at the start.
+    /// The address of the run at the cursor, unless the cursor is at the start.
     pub here: Option<Box<Address>>,
-    /// Its scenario.
+    /// The run's scenario.
     pub scenario: Arc<Scenario>,
 }
 
@@ -55,16 +56,16 @@ pub struct Presentation {
     pub language: Option<String>,
 }
 
-/// Where a shared run stands when it opens.
+/// Where the cursor is when a shared run opens.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Opening {
-    /// At its start.
+    /// At the start of the run.
     Start,
     /// At the sender's cursor.
     Cursor,
 }
 
-/// What earns the grade of a package.
+/// What a student must do to get the grade of a SCORM package.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Assignment {
     /// Settings that pass the exercise's check.
@@ -78,27 +79,27 @@ pub enum Assignment {
 }
 
 impl Shareable {
-    /// What the open run shares. `address` gives its address, and `source` is where its story came from.
+    /// What can be shared of the open run. `address` builds its address, and `source` is where its story came from.
     pub fn of_run(
-        store: &PageState,
+        state: &PageState,
         source: Option<StorySource>,
         address: impl Fn(Opening) -> Address,
     ) -> Self {
-        if store.shows_survey {
+        if state.shows_survey {
             return Shareable::Designs(Box::new(address(Opening::Cursor)));
         }
-        if store.scenario.goal.is_some() || store.scenario.is_puzzle() {
-            return Shareable::Exercise(unsolved(store, source));
+        if state.scenario.goal.is_some() || state.scenario.is_puzzle() {
+            return Shareable::Exercise(unsolved(state, source));
         }
-        let has_begun = store.run.now() > SimTime::ZERO;
+        let has_begun = state.run.now() > SimTime::ZERO;
         Shareable::Run(SharedRun {
             start: Box::new(address(Opening::Start)),
             here: has_begun.then(|| Box::new(address(Opening::Cursor))),
-            scenario: Arc::clone(&store.scenario),
+            scenario: Arc::clone(&state.scenario),
         })
     }
 
-    /// The same run, as the text in Write.
+    /// Turns a run or an exercise into a [`Shareable::Draft`].
     #[must_use]
     pub fn in_editor(self) -> Self {
         match self {
@@ -107,7 +108,7 @@ impl Shareable {
         }
     }
 
-    /// Its run, if it can be a figure.
+    /// The run, if there is one to embed.
     pub fn run(&self) -> Option<&SharedRun> {
         match self {
             Shareable::Run(run) | Shareable::Exercise(run) | Shareable::Draft(run) => Some(run),
@@ -152,7 +153,7 @@ impl Shareable {
         }
     }
 
-    /// The link that opens it. `site` is the URL of the page without its fragment.
+    /// The link that opens this content. `site` is the URL of the page without its fragment.
     pub fn link(&self, site: &str, opening: Opening, presentation: &Presentation) -> String {
         let fragment = match self {
             Shareable::Run(run) | Shareable::Exercise(run) => run.address(opening).fragment(),
@@ -182,7 +183,7 @@ impl Shareable {
 }
 
 impl SharedRun {
-    /// Its address.
+    /// The run's address, at its start or at the cursor.
     pub fn address(&self, opening: Opening) -> &Address {
         match (opening, &self.here) {
             (Opening::Cursor, Some(here)) => here,
@@ -206,7 +207,7 @@ impl SharedRun {
         address::shared(&figure, site, title, self.scenario.goal.is_some())
     }
 
-    /// What a package of it asks of a student.
+    /// What a SCORM package of this run asks of a student.
     pub fn assignment(&self) -> Assignment {
         if self.scenario.is_puzzle() {
             Assignment::Puzzle
@@ -229,7 +230,7 @@ impl Presentation {
 }
 
 impl Assignment {
-    /// Its name for `web/js/scorm/launch.js`.
+    /// The name that `web/js/scorm/launch.js` knows.
     pub fn name(self) -> &'static str {
         match self {
             Assignment::Exercise | Assignment::Puzzle => "exercise",
@@ -259,18 +260,18 @@ impl Assignment {
 }
 
 /// An exercise or a puzzle as it was set. If a URL has changed a story into one, that is the run that it opened. Otherwise it
-/// is the story itself, because a URL also holds what the visitor has tried.
-fn unsolved(store: &PageState, source: Option<StorySource>) -> SharedRun {
-    let (story, opened) = (story_of(store), &store.branches.first().scenario);
+/// is the story itself, because a URL also holds what the user has tried.
+fn unsolved(state: &PageState, source: Option<StorySource>) -> SharedRun {
+    let (story, opened) = (story_of(state), &state.branches.first().scenario);
     let scenario = match story.with("/knobs", json!(opened.knobs)) {
         _ if story.goal.is_none() => Arc::clone(opened),
-        Ok(offering) if opened.knobs != story.knobs => Arc::new(offering),
+        Ok(with_knobs) if opened.knobs != story.knobs => Arc::new(with_knobs),
         _ => story,
     };
     let untried = PageState::open(
         Arc::clone(&scenario),
         scenario.seed,
-        store.story_text.clone(),
+        state.story_text.clone(),
     );
     SharedRun {
         start: Box::new(address::of_run(&untried, source, SimTime::ZERO, &[])),

@@ -1,4 +1,7 @@
-//! A visitor at a puzzle: their game, what they have asked for, and what the page says to them.
+//! A player's session with a puzzle: the game, hints, the grade, and the texts on the page.
+//!
+//! In a puzzle, the player chooses the order of events, to break a promise (a consistency guarantee). Some puzzles are impossible.
+//! The player solves those by *claiming* so, perhaps with a reason. A search in the background knows the best result.
 
 pub mod levels;
 pub mod rules;
@@ -18,11 +21,11 @@ use text::{tr, trn};
 use crate::links::address::{Address, LinkedMoment, StorySource};
 use levels::Grade;
 
-/// What the visitor has asked the search, and not yet moved on from.
+/// What the player has asked for or claimed since their last move.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Asked {
+enum PlayerRequest {
     Hint,
-    /// They say that it can't be done, and may have chosen one of the puzzle's reasons.
+    /// The claim that the puzzle is impossible, with the index of the chosen reason, if any.
     Claim(Option<usize>),
 }
 
@@ -33,26 +36,26 @@ pub enum Pointed {
     Move(Move),
     /// The button that takes a move back.
     Undo,
-    /// The button that says that it can't be done.
+    /// The button for claiming that the puzzle is impossible.
     Claim,
 }
 
-/// A game on the page.
+/// A puzzle that is being played.
 #[derive(Debug)]
 pub struct PuzzleSession {
     game: Game,
-    task: String,
-    story: String,
-    asked: Option<Asked>,
-    /// Whether they have had a hint, or have been wrong.
-    is_helped: bool,
-    /// Whether they have tried a move.
+    level_title: String,
+    level_story: String,
+    request: Option<PlayerRequest>,
+    /// Whether the player has had a hint, or has made a wrong claim.
+    has_had_help: bool,
+    /// Whether the player has tried a move.
     has_moved: bool,
-    /// Whether the game is still as an address has brought it.
+    /// Whether the game was restored from a URL, and the player has not acted since.
     is_restored: bool,
     /// The board after each move, as far as it was drawn.
     boards: Vec<PuzzleBoard>,
-    /// The address of the game that is won, once it is known.
+    /// The URL fragment of the winning run, once it is known.
     solution: Option<String>,
 }
 
@@ -64,10 +67,10 @@ impl PuzzleSession {
     pub fn new(level: &Scenario) -> Result<Self, String> {
         Ok(PuzzleSession {
             game: Game::new(level).map_err(|why| format!("/puzzle: {why}."))?,
-            task: level.title.clone(),
-            story: level.story.clone(),
-            asked: None,
-            is_helped: false,
+            level_title: level.title.clone(),
+            level_story: level.story.clone(),
+            request: None,
+            has_had_help: false,
             has_moved: false,
             is_restored: false,
             boards: Vec::new(),
@@ -75,24 +78,27 @@ impl PuzzleSession {
         })
     }
 
-    /// Makes the moves that an address has.
+    /// Replays the moves that a URL fragment has.
     ///
     /// # Errors
     /// If one of them is not possible. The game is then at its start.
     pub fn restore(&mut self, address: &Fragment) -> Result<(), &'static str> {
-        let words = address.part(saved::PART).unwrap_or_default().split(',');
+        let words = address
+            .part(saved::PARAMETER)
+            .unwrap_or_default()
+            .split(',');
         for word in words.filter(|word| !word.is_empty()) {
             let mut moves = self.game.position().moves.iter().copied();
             let mut reasons = (0..self.game.puzzle().reasons.len())
                 .map(Some)
                 .chain([None]);
-            if let Some(chosen) = moves.find(|possible| saved::word(*possible) == word) {
+            if let Some(chosen) = moves.find(|possible| saved::move_word(*possible) == word) {
                 self.play(chosen);
             } else if let Some(reason) = reasons.find(|reason| saved::claim_word(*reason) == word) {
                 self.has_moved = true;
-                self.asked = Some(Asked::Claim(reason));
+                self.request = Some(PlayerRequest::Claim(reason));
             } else if word == saved::HELP {
-                self.is_helped = true;
+                self.has_had_help = true;
             } else {
                 self.go_back_to(0);
                 self.has_moved = false;
@@ -105,14 +111,14 @@ impl PuzzleSession {
         Ok(())
     }
 
-    /// The puzzle's address with the moves so far, for [`PuzzleSession::restore`].
+    /// Adds the moves so far to the puzzle's URL fragment, for [`PuzzleSession::restore`].
     pub fn saved_in(&self, address: &Fragment) -> Fragment {
-        let mut words = Vec::from_iter(self.game.played().map(saved::word));
-        if let Some(Asked::Claim(reason)) = self.asked {
+        let mut words = Vec::from_iter(self.game.played().map(saved::move_word));
+        if let Some(PlayerRequest::Claim(reason)) = self.request {
             words.push(saved::claim_word(reason));
         }
-        words.extend(self.is_helped.then(|| saved::HELP.to_owned()));
-        address.with(saved::PART, &words.join(","))
+        words.extend(self.has_had_help.then(|| saved::HELP.to_owned()));
+        address.with(saved::PARAMETER, &words.join(","))
     }
 
     /// The game.
@@ -125,7 +131,7 @@ impl PuzzleSession {
         if self.mark().is_none() && self.game.play(chosen) {
             self.has_moved = true;
             self.is_restored = false;
-            self.asked = None;
+            self.request = None;
         }
     }
 
@@ -135,92 +141,97 @@ impl PuzzleSession {
         self.go_back_to(played.saturating_sub(1));
     }
 
-    /// Takes all moves back. After a solution, the next one counts as the visitor's own.
+    /// Takes all moves back. After a solution, earlier help no longer counts.
     pub fn restart(&mut self) {
-        self.is_helped &= !self.game.position().is_won;
+        self.has_had_help &= !self.game.position().is_won;
         self.go_back_to(0);
     }
 
-    fn go_back_to(&mut self, kept: usize) {
-        self.game.go_back_to(kept);
-        self.boards.truncate(kept + 1);
+    fn go_back_to(&mut self, move_count: usize) {
+        self.game.go_back_to(move_count);
+        self.boards.truncate(move_count + 1);
         self.solution = None;
-        self.asked = None;
-        // Nothing is sent again.
-        if let Some(board) = self.boards.get_mut(kept) {
+        self.request = None;
+        // Going back does not animate that move's messages again.
+        if let Some(board) = self.boards.get_mut(move_count) {
             board.passing.clear();
-            board.pieces.iter_mut().for_each(|it| it.comes_from = None);
+            board
+                .pieces
+                .iter_mut()
+                .for_each(|piece| piece.comes_from = None);
         }
     }
 
     /// Asks for a hint.
     pub fn hint(&mut self) {
-        self.asked = Some(Asked::Hint);
-        self.is_helped = true;
+        self.request = Some(PlayerRequest::Hint);
+        self.has_had_help = true;
     }
 
-    /// Whether the visitor may say that it can't be done. First they have to try.
+    /// Whether the player may claim that the puzzle is impossible. First they have to try a move, or get that hint.
     pub fn can_claim(&self) -> bool {
         self.has_moved || self.pointed() == Some(Pointed::Claim)
     }
 
-    /// Says that it can't be done. If the puzzle has reasons, nothing is decided until the visitor chooses one.
+    /// Claims that the puzzle is impossible. If the puzzle has reasons, nothing is decided until the player chooses one.
     pub fn claim(&mut self) {
         if self.can_claim() {
             self.has_moved = true;
             self.is_restored = false;
-            self.asked = Some(Asked::Claim(None));
-            self.is_helped |= self.is_refuted();
+            self.request = Some(PlayerRequest::Claim(None));
+            self.has_had_help |= self.is_refuted();
         }
     }
 
-    /// The reasons to choose from now. There are none unless the visitor is asked for one.
+    /// The reasons to choose from. Empty unless a claim is waiting for its reason.
     pub fn reasons(&self) -> &[PuzzleReason] {
-        let is_asked = matches!(self.asked, Some(Asked::Claim(_)));
-        if is_asked && self.mark().is_none() && !self.is_refuted() {
+        let has_claim = matches!(self.request, Some(PlayerRequest::Claim(_)));
+        if has_claim && self.mark().is_none() && !self.is_refuted() {
             &self.game.puzzle().reasons
         } else {
             &[]
         }
     }
 
-    /// Gives the reason at this place among them.
-    pub fn choose(&mut self, place: usize) {
-        if let Some(is_wrong) = self.reasons().get(place).map(|it| it.but.is_some()) {
+    /// Gives the reason with this index in [`PuzzleSession::reasons`].
+    pub fn choose(&mut self, index: usize) {
+        if let Some(reason) = self.reasons().get(index) {
+            let is_wrong = !is_right_reason(reason);
             self.is_restored = false;
-            self.asked = Some(Asked::Claim(Some(place)));
-            self.is_helped |= is_wrong || self.is_refuted();
+            self.request = Some(PlayerRequest::Claim(Some(index)));
+            self.has_had_help |= is_wrong || self.is_refuted();
         }
     }
 
-    /// The reason that the visitor has just chosen.
+    /// The reason that the player has chosen for their claim.
     pub fn chosen(&self) -> Option<&PuzzleReason> {
-        let Some(Asked::Claim(Some(place))) = self.asked else {
+        let Some(PlayerRequest::Claim(Some(index))) = self.request else {
             return None;
         };
-        self.game.puzzle().reasons.get(place)
+        self.game.puzzle().reasons.get(index)
     }
 
-    /// Goes back from the reasons to the board.
+    /// Withdraws the claim, and returns to the board.
     pub fn withdraw(&mut self) {
-        self.asked = None;
+        self.request = None;
     }
 
-    /// Whether the visitor has said for good that it can't be done, although it can.
+    /// Whether the player has completed a claim that the puzzle is impossible, although it can be solved.
     fn is_refuted(&self) -> bool {
-        let is_final = match self.asked {
-            Some(Asked::Claim(place)) => place.is_some() || self.game.puzzle().reasons.is_empty(),
+        let is_final = match self.request {
+            Some(PlayerRequest::Claim(index)) => {
+                index.is_some() || self.game.puzzle().reasons.is_empty()
+            }
             _ => false,
         };
         is_final && matches!(self.game.best(), Outlook::Wins { .. })
     }
 
-    /// Whether the visitor has said that it can't be done, with the right reason if the puzzle has one.
-    fn is_claimed(&self) -> bool {
-        let is_right = |it: &PuzzleReason| it.but.is_none();
-        matches!(self.asked, Some(Asked::Claim(_)))
-            && (self.chosen().is_some_and(is_right)
-                || !self.game.puzzle().reasons.iter().any(is_right))
+    /// Whether the player has claimed that the puzzle is impossible, with the right reason if the puzzle has one.
+    fn has_claim_with_right_reason(&self) -> bool {
+        matches!(self.request, Some(PlayerRequest::Claim(_)))
+            && (self.chosen().is_some_and(is_right_reason)
+                || !self.game.puzzle().reasons.iter().any(is_right_reason))
     }
 
     /// Whether [`PuzzleSession::think`] has work.
@@ -229,7 +240,7 @@ impl PuzzleSession {
         lacks_address || [self.game.best(), self.game.outlook()].contains(&Outlook::Open)
     }
 
-    /// Does what no move has to wait for: the search explores up to `states` more states, and a solution gets its address.
+    /// Does the background work: explores up to `states` more states, and builds the URL of a solution.
     pub fn think(&mut self, states: u32) {
         self.game.look_ahead(states);
         if self.solution.is_none() {
@@ -237,9 +248,11 @@ impl PuzzleSession {
         }
     }
 
-    /// What the hint points at, if one was asked for and is known.
+    /// What the hint points at, if the player has asked for one and the search has an answer.
     pub fn pointed(&self) -> Option<Pointed> {
-        self.asked.filter(|asked| *asked == Asked::Hint)?;
+        if self.request != Some(PlayerRequest::Hint) {
+            return None;
+        }
         match (self.game.best(), self.game.outlook()) {
             (Outlook::Never { .. }, _) => Some(Pointed::Claim),
             (_, Outlook::Never { .. }) => Some(Pointed::Undo),
@@ -247,36 +260,41 @@ impl PuzzleSession {
         }
     }
 
-    /// What the visitor has earned, if the puzzle is solved.
+    /// The grade, if the puzzle is solved.
     pub fn mark(&self) -> Option<Grade> {
         let played = self.game.played().len() as u32;
         let is_best = match self.game.best() {
             best if self.game.position().is_won => best == Outlook::Wins { moves: played },
-            Outlook::Never { .. } if self.is_claimed() => true,
+            Outlook::Never { .. } if self.has_claim_with_right_reason() => true,
             _ => return None,
         };
-        Some(if is_best && !self.is_helped {
+        Some(if is_best && !self.has_had_help {
             Grade::Star
         } else {
             Grade::Solved
         })
     }
 
-    /// The mark, unless an address has brought the whole solution. Then it was counted before, or is somebody else's.
+    /// The grade to record. `None` if the solution came from a URL: then it was counted before, or is somebody else's.
     pub fn earned(&self) -> Option<Grade> {
-        self.mark().filter(|_| !self.is_restored)
+        if self.is_restored { None } else { self.mark() }
     }
 
     /// Whether the promise has held to the end. This is said only when the player can see that nothing is left to try, so
     /// it does not tell which puzzles can be done.
     pub fn is_kept(&self) -> bool {
         let position = self.game.position();
-        let is_step = |it: &Move| matches!(it, Move::Step { .. });
-        let is_busy = position.run.clients().iter().any(|it| it.busy.is_some());
-        // A write can be lost after everybody is done.
-        let needs_people = self.game.puzzle().promise != Promise::NoAckedWriteLost;
-        let is_over = needs_people && !is_busy && !position.moves.iter().any(is_step)
-            || (position.moves.iter()).all(|it| matches!(it, Move::Restart(_)));
+        let is_step = |possible: &Move| matches!(possible, Move::Step { .. });
+        let is_restart = |possible: &Move| matches!(possible, Move::Restart(_));
+        let is_any_client_busy = position
+            .run
+            .clients()
+            .iter()
+            .any(|client| client.busy.is_some());
+        let are_clients_done = !is_any_client_busy && !position.moves.iter().any(is_step);
+        // A write can be lost after all clients are done.
+        let needs_clients = self.game.puzzle().promise != Promise::NoAckedWriteLost;
+        let is_over = needs_clients && are_clients_done || position.moves.iter().all(is_restart);
         is_over && matches!(self.game.outlook(), Outlook::Never { .. })
     }
 
@@ -308,30 +326,30 @@ impl PuzzleSession {
             );
         }
         (
-            title(&self.task).to_owned(),
-            story_text(&self.story).to_owned(),
+            title(&self.level_title).to_owned(),
+            story_text(&self.level_story).to_owned(),
         )
     }
 
-    /// The answer to what the visitor has just asked or said.
+    /// The reply to the player's request for a hint, or to their claim.
     pub fn answer(&self) -> Option<String> {
-        let but = self
+        let rebuttal = self
             .chosen()
-            .and_then(|it| it.but.as_deref())
+            .and_then(|reason| reason.but.as_deref())
             .map(story_text);
-        if self.mark().is_some() || but.is_none() && self.is_choosing() {
+        if self.mark().is_some() || rebuttal.is_none() && self.is_choosing_reason() {
             return None;
         }
-        Some(match (self.asked?, self.game.best(), self.pointed()) {
-            (Asked::Claim(_), Outlook::Wins { moves: best }, _) => {
-                let can = trn!(
+        Some(match (self.request?, self.game.best(), self.pointed()) {
+            (PlayerRequest::Claim(_), Outlook::Wins { moves: best }, _) => {
+                let is_possible_text = trn!(
                     best,
                     "It can be done, in {best} move. Keep trying.",
                     "It can be done, in {best} moves. Keep trying."
                 );
-                sentences(&[but.unwrap_or_default(), &can])
+                sentences(&[rebuttal.unwrap_or_default(), &is_possible_text])
             }
-            _ if but.is_some() => sentences(&[tr!("That is not the reason."), but?]),
+            _ if rebuttal.is_some() => sentences(&[tr!("That is not the reason."), rebuttal?]),
             (_, _, Some(Pointed::Move(_))) => tr!("Next, tap what is marked in yellow.").to_owned(),
             (_, _, Some(Pointed::Undo)) => {
                 tr!("There is no way from here. Undo a move.").to_owned()
@@ -343,23 +361,23 @@ impl PuzzleSession {
     }
 
     /// Whether the reasons are open, and none is chosen.
-    fn is_choosing(&self) -> bool {
+    fn is_choosing_reason(&self) -> bool {
         self.chosen().is_none() && !self.reasons().is_empty()
     }
 
     /// The position, drawn at a size.
     pub fn board(&mut self, size: (f64, f64)) -> &PuzzleBoard {
         self.boards
-            .retain(|it| (it.stage.width, it.stage.height) == size);
+            .retain(|board| (board.stage.width, board.stage.height) == size);
         let played = self.game.played().len();
-        for after in self.boards.len()..=played {
-            let drawn = board(&self.game, after, size, self.boards.last());
+        for move_count in self.boards.len()..=played {
+            let drawn = board(&self.game, move_count, size, self.boards.last());
             self.boards.push(drawn);
         }
         &self.boards[played]
     }
 
-    /// The address of the moves so far as an ordinary run, if they break the promise.
+    /// The URL fragment that shows the moves so far as an ordinary run, if they break the promise.
     pub fn solution(&self) -> Option<&str> {
         self.solution.as_deref()
     }
@@ -373,4 +391,9 @@ impl PuzzleSession {
         };
         address.to_string()
     }
+}
+
+/// A wrong reason has a rebuttal, in its field `but`.
+fn is_right_reason(reason: &PuzzleReason) -> bool {
+    reason.but.is_none()
 }

@@ -1,4 +1,4 @@
-//! The rules of a puzzle in words: what waits for a tap, and what else the player may do.
+//! Words the rules of a puzzle for its player: which messages wait for a tap, and which faults the player may cause.
 
 use replication::explore::game::Game;
 use replication::scenario::{ClientOperation, Does, ProtocolKind, Scenario};
@@ -9,15 +9,15 @@ use text::{msg, tr, trn};
 /// A rule.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct PuzzleRule {
-    /// Its sentence.
+    /// The rule as a sentence.
     pub words: String,
     /// Whether the level before did not have it.
     pub is_new: bool,
 }
 
-/// The rule about the messages of people. It changes often, so it stays in sight. `before` is the level before.
-pub fn travel(game: &Game, before: Option<&Game>) -> PuzzleRule {
-    let words = |game: &Game| {
+/// The rule about the clients' messages. It often differs between levels, so it is always shown. `previous` is the level before.
+pub fn travel(game: &Game, previous: Option<&Game>) -> PuzzleRule {
+    let english = |game: &Game| {
         let level = game.position().run.scenario();
         // The messages of a proxy that is not drawn look like those of people.
         let has_hidden_proxy = level.structure.proxy().is_some() && !draws_proxy(level);
@@ -28,31 +28,34 @@ pub fn travel(game: &Game, before: Option<&Game>) -> PuzzleRule {
         }
     };
     PuzzleRule {
-        words: tr(words(game)).to_owned(),
-        is_new: before.is_some_and(|it| words(it) != words(game)),
+        words: tr(english(game)).to_owned(),
+        is_new: previous.is_some_and(|previous| english(previous) != english(game)),
     }
 }
 
-/// The other rules of a game, compared with those of the level `before`, if there is one.
-pub fn rules(game: &Game, before: Option<&Game>) -> Vec<PuzzleRule> {
-    let old = in_english(|| before.map(sentences));
-    let english = in_english(|| with_changes(game, before));
-    let rule = |(words, english)| PuzzleRule {
-        is_new: old.as_ref().is_some_and(|old| !old.contains(english)),
-        words,
+/// The other rules of a game. Those that the `previous` level did not have are marked as new.
+pub fn rules(game: &Game, previous: Option<&Game>) -> Vec<PuzzleRule> {
+    // Rules are compared in English.
+    let old_rules = in_english(|| previous.map(sentences));
+    let english = in_english(|| sentences_with_removed(game, previous));
+    let rule = |(translated, english)| PuzzleRule {
+        is_new: old_rules
+            .as_ref()
+            .is_some_and(|old_rules| !old_rules.contains(english)),
+        words: translated,
     };
-    let all = with_changes(game, before).into_iter();
+    let all = sentences_with_removed(game, previous).into_iter();
     all.zip(&english).map(rule).collect()
 }
 
 /// The rules of a game, and what the level before allowed and this one does not.
-fn with_changes(game: &Game, before: Option<&Game>) -> Vec<String> {
+fn sentences_with_removed(game: &Game, previous: Option<&Game>) -> Vec<String> {
     let mut all = sentences(game);
-    let (now, then) = (game.puzzle(), before.unwrap_or(game).puzzle());
-    if then.crashes > 0 && now.crashes == 0 {
+    let (current, old) = (game.puzzle(), previous.unwrap_or(game).puzzle());
+    if old.crashes > 0 && current.crashes == 0 {
         all.push(tr!("No copy crashes here.").to_owned());
     }
-    if then.cuts > 0 && now.cuts == 0 {
+    if old.cuts > 0 && current.cuts == 0 {
         all.push(tr!("No message is lost here.").to_owned());
     }
     all
@@ -62,22 +65,23 @@ fn sentences(game: &Game) -> Vec<String> {
     let (puzzle, level) = (game.puzzle(), game.position().run.scenario());
     let structure = &level.structure;
     let is_leaderless = structure.kind == ProtocolKind::Leaderless;
-    let mut all = vec![tr!("Tap a button or a message.").to_owned()];
-    if !is_leaderless && writes(level) > 1 {
-        all.push(tr!("Messages of one log keep their order, and others can overtake.").to_owned());
+    let mut rules = vec![tr!("Tap a button or a message.").to_owned()];
+    if !is_leaderless && write_count(level) > 1 {
+        rules
+            .push(tr!("Messages of one log keep their order, and others can overtake.").to_owned());
     } else if is_leaderless || puzzle.elections > 0 {
-        all.push(tr!("A message can overtake another one.").to_owned());
+        rules.push(tr!("A message can overtake another one.").to_owned());
     }
     if !is_leaderless && structure.keys > 1 {
-        all.push(tr!("The squares at a copy are its log.").to_owned());
+        rules.push(tr!("The squares at a copy are its log.").to_owned());
     }
     if structure.partitions > 1 {
-        all.push(tr!("A read is one message for each partition.").to_owned());
+        rules.push(tr!("A read is one message for each partition.").to_owned());
     }
     if game.applying_is_a_move() {
-        all.push(tr!("A follower shows a write only when you tap Apply.").to_owned());
+        rules.push(tr!("A follower shows a write only when you tap Apply.").to_owned());
     }
-    all.extend(match puzzle.crashes {
+    rules.extend(match puzzle.crashes {
         0 => None,
         count => Some(trn!(
             count,
@@ -85,7 +89,7 @@ fn sentences(game: &Game) -> Vec<String> {
             "You may crash a copy {count} times."
         )),
     });
-    all.extend(match (puzzle.elections, puzzle.crashes) {
+    rules.extend(match (puzzle.elections, puzzle.crashes) {
         (0, _) => None,
         (count, 0) => Some(trn!(
             count,
@@ -99,7 +103,7 @@ fn sentences(game: &Game) -> Vec<String> {
         )),
     });
     let button = tr!(context: "button that loses a message", "Cut");
-    all.extend(match puzzle.cuts {
+    rules.extend(match puzzle.cuts {
         0 => None,
         count => Some(trn!(
             count,
@@ -107,14 +111,15 @@ fn sentences(game: &Game) -> Vec<String> {
             "With {button}, you may lose {count} messages."
         )),
     });
-    all
+    rules
 }
 
-/// How many writes the people of a level make.
-fn writes(level: &Scenario) -> usize {
-    let steps = level.clients.iter().flat_map(|it| match &it.does {
+fn write_count(level: &Scenario) -> usize {
+    let steps = level.clients.iter().flat_map(|client| match &client.does {
         Does::Steps(steps) => &steps[..],
         _ => &[],
     });
-    (steps.filter(|it| matches!(it.act.deed, ClientOperation::Write(..)))).count()
+    steps
+        .filter(|step| matches!(step.act.deed, ClientOperation::Write(..)))
+        .count()
 }

@@ -1,17 +1,17 @@
-//! The moves of a game as a part of its address: `moves=p0,m7,c0,help`.
+//! Encodes the moves of a puzzle for its URL: `moves=p0,m7,c0,help`.
 //!
-//! Each word names a move, and not its place among the possible ones. So a word that does not fit is noticed. After the
-//! moves, `never` says that it can't be done, and `never-1` gives the reason at that place of the puzzle's list.
+//! Each word names a move, and not its index among the possible ones. So a word that does not fit is noticed. After the
+//! moves, `never` claims that the puzzle is impossible, and `never-1` also gives the reason with that index.
 
 use replication::explore::game::Move;
 
-/// The name of the part.
-pub(super) const PART: &str = "moves";
+/// The name of the URL parameter.
+pub(super) const PARAMETER: &str = "moves";
 /// The last word, if the player has had help.
 pub(super) const HELP: &str = "help";
 
 /// The word for a move.
-pub(super) fn word(played: Move) -> String {
+pub(super) fn move_word(played: Move) -> String {
     match played {
         Move::Step { client, asks, .. } => {
             let asks = asks.iter().map(|node| format!("-{}", node.0));
@@ -27,7 +27,7 @@ pub(super) fn word(played: Move) -> String {
     }
 }
 
-/// The word for the claim that it can't be done, with the place of its reason if one is chosen.
+/// The word for the claim that the puzzle is impossible, with the index of its reason if one is chosen.
 pub(super) fn claim_word(reason: Option<usize>) -> String {
     reason.map_or_else(|| "never".to_owned(), |place| format!("never-{place}"))
 }

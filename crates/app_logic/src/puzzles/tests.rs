@@ -200,7 +200,7 @@ fn only_the_right_reason_solves_a_level_and_only_at_the_first_try_with_a_star() 
         session.claim();
         // Up to here, all levels look the same.
         assert_eq!((session.reasons().len(), session.answer()), (3, None));
-        assert_eq!((session.mark(), session.is_helped), (None, false));
+        assert_eq!((session.mark(), session.has_had_help), (None, false));
         if let Some(right) = right {
             session.choose(right);
             assert_eq!(session.mark(), Some(Grade::Star), "{level}");

@@ -1,10 +1,11 @@
-//! What a visitor can do at the cursor: to a replica, a link, a region, a message, or to everything at once.
+//! The commands in the stage's menus, such as "Crash it": for a replica, a link, a region, a message, or everything at once.
 //!
-//! Each command is a name and the script entries that do it. A command that would change nothing is left out.
+//! Each command is a label, and the entries to add to the scenario's script at the cursor (the playback position).
+//! A command that would change nothing is left out.
 
 use replication::primitives::ids::{Change, ClientId, Function, NodeId, Place, RegionId};
 use replication::primitives::time::SimTime;
-use replication::run::{LinkView, Role, Run};
+use replication::run::{LinkView, NodeView, Role, Run};
 use replication::scenario::{
     ClientOperation, Conflicts, Coordinator, Does, ProtocolKind, Scenario, Settings, Versions,
 };
@@ -26,17 +27,17 @@ const SKEW_MS: i64 = 200;
 /// Something that can be done to a run.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Command {
-    /// Its name on the page.
+    /// The label on the page.
     pub name: String,
-    /// The script entries that do it.
+    /// The script entries that carry out the command.
     pub does: Vec<Json>,
 }
 
 impl Command {
-    fn new(name: impl Into<String>, does: Json) -> Self {
+    fn new(name: impl Into<String>, entry: Json) -> Self {
         Command {
             name: name.into(),
-            does: vec![does],
+            does: vec![entry],
         }
     }
 }
@@ -44,113 +45,36 @@ impl Command {
 /// Commands that belong together, with an explanation.
 #[derive(Clone, Debug, PartialEq)]
 pub struct CommandGroup {
-    /// A sentence or two; empty if the commands say enough.
+    /// An explanation in a sentence or two. Empty if the labels say enough.
     pub says: String,
     /// The commands, in the order of the screen.
     pub commands: Vec<Command>,
 }
 
 impl CommandGroup {
-    fn new(says: impl Into<String>, commands: Vec<Command>) -> Self {
+    fn new(description: impl Into<String>, commands: Vec<Command>) -> Self {
         CommandGroup {
-            says: says.into(),
+            says: description.into(),
             commands,
         }
     }
 }
 
-/// What can be done to a replica, the proxy or the manager.
+/// The commands for a replica, the proxy or the failover manager.
 pub fn of_node(run: &dyn Run, node: NodeId) -> Vec<CommandGroup> {
     let scenario = run.scenario();
     let Some(view) = run.nodes().into_iter().find(|view| view.id == node) else {
         return Vec::new();
     };
-    let name = written(scenario, Place::Node(node));
-    let restart = Command::new(
-        tr!(context: "button", "Restart it"),
-        json!({ "restart": name }),
-    );
-    let crash = Command::new(tr!(context: "button", "Crash it"), json!({ "crash": name }));
+    let name = script_name(scenario, Place::Node(node));
     let is_replica = node.0 < scenario.structure.nodes;
-    let mut life = vec![crash];
-    if is_replica {
-        life.push(Command::new(
-            tr!(context: "button", "Crash, disk lost"),
-            json!({ "crash": name, "lose_disk": true }),
-        ));
-    }
-    let mut groups = vec![match (view.up, view.paused) {
-        (false, _) => CommandGroup::new(
-            tr!("It is down. When it starts again, it has only what is on its disk."),
-            vec![restart],
-        ),
-        (true, true) => {
-            life.insert(
-                0,
-                Command::new(
-                    tr!(context: "button", "Resume it"),
-                    json!({ "resume": name }),
-                ),
-            );
-            CommandGroup::new(
-                tr!("It is paused. It keeps its memory, and new messages wait."),
-                life,
-            )
-        }
-        (true, false) => {
-            life.push(Command::new(
-                tr!(context: "button", "Pause it"),
-                json!({ "pause": name }),
-            ));
-            CommandGroup::new(
-                tr!("A crash stops it. It keeps what is on its disk, and loses the rest."),
-                life,
-            )
-        }
-    }];
+    let mut groups = vec![lifecycle_group(&view, name, is_replica)];
     groups.extend(of_links(run, Place::Node(node)));
     if is_replica && view.up && clock_matters(scenario, run.settings(), node) {
-        let skew_ms = view.skew_us / 1000;
-        let set = |name: String, by_ms: i64| {
-            Command::new(
-                name,
-                json!({ "skew": written(scenario, Place::Node(node)), "by_ms": by_ms }),
-            )
-        };
-        let mut commands = vec![
-            set(tr!("Clock +{SKEW_MS} ms"), skew_ms + SKEW_MS),
-            set(tr!("Clock −{SKEW_MS} ms"), skew_ms - SKEW_MS),
-        ];
-        let says = match skew_ms {
-            0 => tr!("Its clock is right.").to_owned(),
-            1.. => tr!("Its clock is {skew_ms} ms ahead."),
-            _ => tr!("Its clock is {ms} ms behind.", ms = -skew_ms),
-        };
-        if skew_ms != 0 {
-            commands.push(set(tr!("Set its clock right").to_owned(), 0));
-        }
-        groups.push(CommandGroup::new(says, commands));
+        groups.push(clock_group(name, view.skew_us / 1000));
     }
-    if is_replica && view.up && view.role == Role::Follower && one_leads(scenario) {
-        let planned = Command::new(
-            tr!(context: "button", "Hand over to it"),
-            json!({ "promote": name }),
-        );
-        let forced = Command::new(
-            tr!(context: "button", "Make it lead at once"),
-            json!({ "promote": name, "forced": true }),
-        );
-        groups.push(if scenario.settings_at(run.now()).options.forces_promote {
-CommandGroup::new(
-                tr!("In this system, the leader does not wait until this replica has all writes. So writes can be lost."),
-                vec![forced],
-            )
-} else {
-CommandGroup::new(
-                tr!("The leader can hand over: it waits until this replica has all writes. If this replica leads at once, writes can be lost."),
-                vec![planned, forced],
-            )
-});
+    if is_replica && view.up && view.role == Role::Follower && has_movable_leader(scenario) {
+        groups.push(promotion_group(run, name));
     }
     if is_replica && !run.backups().is_empty() {
         let restore = Command::new(tr!("Restore the newest backup"), json!({ "restore": name }));
@@ -162,124 +86,210 @@ CommandGroup::new(
     groups
 }
 
-/// Whether there is a single leader. Only then can the visitor change the leader.
-fn one_leads(scenario: &Scenario) -> bool {
+/// The commands that crash, restart, pause or resume a node.
+fn lifecycle_group(view: &NodeView, name: &str, is_replica: bool) -> CommandGroup {
+    if !view.up {
+        let restart = Command::new(
+            tr!(context: "button", "Restart it"),
+            json!({ "restart": name }),
+        );
+        return CommandGroup::new(
+            tr!("It is down. When it starts again, it has only what is on its disk."),
+            vec![restart],
+        );
+    }
+    let crash = Command::new(tr!(context: "button", "Crash it"), json!({ "crash": name }));
+    let mut commands = vec![crash];
+    if is_replica {
+        commands.push(Command::new(
+            tr!(context: "button", "Crash, disk lost"),
+            json!({ "crash": name, "lose_disk": true }),
+        ));
+    }
+    let description = if view.paused {
+        let resume = Command::new(
+            tr!(context: "button", "Resume it"),
+            json!({ "resume": name }),
+        );
+        commands.insert(0, resume);
+        tr!("It is paused. It keeps its memory, and new messages wait.")
+    } else {
+        let pause = Command::new(tr!(context: "button", "Pause it"), json!({ "pause": name }));
+        commands.push(pause);
+        tr!("A crash stops it. It keeps what is on its disk, and loses the rest.")
+    };
+    CommandGroup::new(description, commands)
+}
+
+/// The commands that set a replica's clock, which is `skew_ms` ahead.
+fn clock_group(name: &str, skew_ms: i64) -> CommandGroup {
+    let set_skew =
+        |label: String, by_ms: i64| Command::new(label, json!({ "skew": name, "by_ms": by_ms }));
+    let mut commands = vec![
+        set_skew(tr!("Clock +{SKEW_MS} ms"), skew_ms + SKEW_MS),
+        set_skew(tr!("Clock −{SKEW_MS} ms"), skew_ms - SKEW_MS),
+    ];
+    let description = match skew_ms {
+        0 => tr!("Its clock is right.").to_owned(),
+        1.. => tr!("Its clock is {skew_ms} ms ahead."),
+        _ => tr!("Its clock is {ms} ms behind.", ms = -skew_ms),
+    };
+    if skew_ms != 0 {
+        commands.push(set_skew(tr!("Set its clock right").to_owned(), 0));
+    }
+    CommandGroup::new(description, commands)
+}
+
+/// The commands that make a follower the leader.
+fn promotion_group(run: &dyn Run, name: &str) -> CommandGroup {
+    let planned = Command::new(
+        tr!(context: "button", "Hand over to it"),
+        json!({ "promote": name }),
+    );
+    let forced = Command::new(
+        tr!(context: "button", "Make it lead at once"),
+        json!({ "promote": name, "forced": true }),
+    );
+    if run.scenario().settings_at(run.now()).options.forces_promote {
+        CommandGroup::new(
+            tr!(
+                "In this system, the leader does not wait until this replica has all writes. So writes can be lost."
+            ),
+            vec![forced],
+        )
+    } else {
+        CommandGroup::new(
+            tr!(
+                "The leader can hand over: it waits until this replica has all writes. If this replica leads at once, writes can be lost."
+            ),
+            vec![planned, forced],
+        )
+    }
+}
+
+/// Whether there is a single leader outside a chain. Only then can the user change the leader.
+fn has_movable_leader(scenario: &Scenario) -> bool {
     scenario.structure.kind == ProtocolKind::SingleLeader && !scenario.is_chain()
 }
 
-/// What can be done to all links of a place at once.
+/// The commands for all links of a node or client at once.
 pub fn of_links(run: &dyn Run, place: Place) -> Option<CommandGroup> {
     let scenario = run.scenario();
-    let name = written(scenario, place);
-    let mine: Vec<LinkView> = run
+    let name = script_name(scenario, place);
+    let faulty_links: Vec<LinkView> = run
         .links()
         .into_iter()
         .filter(|link| link.from == place || link.to == place)
         .collect();
-    let cut = mine.iter().filter(|link| link.cut).count();
-    let others = scenario.real_nodes().count() + scenario.clients.len() - 1;
+    let cut_count = faulty_links.iter().filter(|link| link.cut).count();
+    let other_count = scenario.real_nodes().count() + scenario.clients.len() - 1;
     // With many leaders, a leader has the same name as its region. In a script, the name means the whole region.
     let whole_region = is_region(scenario, place);
     let mut commands = Vec::new();
-    if cut < 2 * others {
-        let words = if whole_region {
+    // Each direction is a link of its own.
+    if cut_count < 2 * other_count {
+        let label = if whole_region {
             tr!("Cut its region off")
         } else {
             tr!("Cut off from all others")
         };
-        commands.push(Command::new(words, json!({ "cut": name })));
+        commands.push(Command::new(label, json!({ "cut": name })));
     }
-    if mine.iter().all(|link| link.slow_us == 0) {
-        let words = if whole_region {
+    if faulty_links.iter().all(|link| link.slow_us == 0) {
+        let label = if whole_region {
             tr!("Slow its region by {SLOW_MS} ms")
         } else {
             tr!("Slow by {SLOW_MS} ms")
         };
         commands.push(Command::new(
-            words,
+            label,
             json!({ "slow": name, "by_ms": SLOW_MS }),
         ));
     }
-    if !mine.is_empty() {
+    if !faulty_links.is_empty() {
         commands.push(Command::new(tr!("Heal its links"), json!({ "heal": name })));
     }
-    let says = match (cut, mine.len()) {
+    let description = match (cut_count, faulty_links.len()) {
         (0, 0) => "",
         (0, _) => tr!("Some of its links are slow."),
         _ => tr!("Some of its links are cut: what is sent there is lost."),
     };
-    (!commands.is_empty()).then(|| CommandGroup::new(says, commands))
+    (!commands.is_empty()).then(|| CommandGroup::new(description, commands))
 }
 
-/// What can be done to the link between two places.
-pub fn of_link(run: &dyn Run, (one, other): (Place, Place)) -> CommandGroup {
+/// The commands for the link between two nodes or clients.
+pub fn of_link(run: &dyn Run, (end_a, end_b): (Place, Place)) -> CommandGroup {
     let scenario = run.scenario();
-    let (a, b) = (scenario.names.place(one), scenario.names.place(other));
-    let (first, second) = (written(scenario, one), written(scenario, other));
+    let (a, b) = (scenario.names.place(end_a), scenario.names.place(end_b));
+    let (a_in_script, b_in_script) = (script_name(scenario, end_a), script_name(scenario, end_b));
     let links = run.links();
-    let view =
+    let find_link =
         |from: Place, to: Place| links.iter().find(|link| link.from == from && link.to == to);
-    let is_cut = |from: Place, to: Place| view(from, to).is_some_and(|link| link.cut);
-    let (there, back) = (is_cut(one, other), is_cut(other, one));
-    let slow = view(one, other).is_some_and(|link| link.slow_us > 0);
+    let is_cut = |from: Place, to: Place| find_link(from, to).is_some_and(|link| link.cut);
+    let (is_cut_forward, is_cut_back) = (is_cut(end_a, end_b), is_cut(end_b, end_a));
+    let is_slow = find_link(end_a, end_b).is_some_and(|link| link.slow_us > 0);
     let mut commands = Vec::new();
-    if !(there && back) {
+    if !(is_cut_forward && is_cut_back) {
         commands.push(Command::new(
             tr!(context: "button", "Cut it"),
-            json!({ "cut": first, "from": second }),
+            json!({ "cut": a_in_script, "from": b_in_script }),
         ));
     }
-    if !there {
+    if !is_cut_forward {
         commands.push(Command::new(
             tr!("Cut only {a} → {b}"),
-            json!({ "cut": first, "from": second, "one_way": true }),
+            json!({ "cut": a_in_script, "from": b_in_script, "one_way": true }),
         ));
     }
-    if !back {
+    if !is_cut_back {
         commands.push(Command::new(
             tr!("Cut only {b} → {a}"),
-            json!({ "cut": second, "from": first, "one_way": true }),
+            json!({ "cut": b_in_script, "from": a_in_script, "one_way": true }),
         ));
     }
-    if !slow {
+    if !is_slow {
         commands.push(Command::new(
             tr!("Slow by {SLOW_MS} ms"),
-            json!({ "slow": first, "from": second, "by_ms": SLOW_MS }),
+            json!({ "slow": a_in_script, "from": b_in_script, "by_ms": SLOW_MS }),
         ));
     }
-    if there || back || slow || view(other, one).is_some() {
+    if is_cut_forward || is_cut_back || is_slow || find_link(end_b, end_a).is_some() {
         commands.push(Command::new(
             tr!(context: "button", "Heal it"),
-            json!({ "heal": first, "from": second }),
+            json!({ "heal": a_in_script, "from": b_in_script }),
         ));
     }
-    let says = match (there, back) {
-        (true, true) => tr!("Cut: what is sent either way is lost.").to_owned(),
-        (true, false) => tr!("Cut one way: what {a} sends to {b} is lost."),
-        (false, true) => tr!("Cut one way: what {b} sends to {a} is lost."),
-        (false, false) if slow => tr!("Slow, both ways.").to_owned(),
-        (false, false) => tr!("A cut stops only messages that are sent later.").to_owned(),
+    let description = if is_cut_forward && is_cut_back {
+        tr!("Cut: what is sent either way is lost.").to_owned()
+    } else if is_cut_forward {
+        tr!("Cut one way: what {a} sends to {b} is lost.")
+    } else if is_cut_back {
+        tr!("Cut one way: what {b} sends to {a} is lost.")
+    } else if is_slow {
+        tr!("Slow, both ways.").to_owned()
+    } else {
+        tr!("A cut stops only messages that are sent later.").to_owned()
     };
-    CommandGroup::new(says, commands)
+    CommandGroup::new(description, commands)
 }
 
-/// The messages on the wire between two places, and what can be done to each: oldest first, heartbeats last.
+/// A group of commands for each message in flight between two nodes or clients: oldest first, heartbeats last.
 pub fn of_messages(
     run: &dyn Run,
     index: &SceneIndex,
-    (one, other): (Place, Place),
+    (end_a, end_b): (Place, Place),
 ) -> Vec<CommandGroup> {
-    let all = underway(run, index);
-    let (beats, mut shown): (Vec<_>, Vec<_>) = all
+    let in_flight = underway(run, index);
+    let (heartbeats, mut shown): (Vec<_>, Vec<_>) = in_flight
         .iter()
-        .filter(|message| [(one, other), (other, one)].contains(&(message.from, message.to)))
+        .filter(|message| [(end_a, end_b), (end_b, end_a)].contains(&(message.from, message.to)))
         .partition(|message| message.chatter);
-    shown.extend(beats);
+    shown.extend(heartbeats);
     let more = shown.len().saturating_sub(MESSAGES_MAX);
     shown.truncate(MESSAGES_MAX);
     let groups = shown.into_iter();
     let mut groups: Vec<CommandGroup> = groups
-        .map(|message| to_message(run.scenario(), &all, message))
+        .map(|message| message_group(run.scenario(), &in_flight, message))
         .collect();
     if more > 0 {
         groups.push(CommandGroup::new(
@@ -294,16 +304,16 @@ pub fn of_messages(
     groups
 }
 
-/// What can be done to a message that is on the wire. `seq` is the record that sent it.
+/// The commands for a message in flight. `seq` is the trace record of its sending.
 pub fn of_message(run: &dyn Run, index: &SceneIndex, seq: Seq) -> Option<CommandGroup> {
-    let all = underway(run, index);
-    let message = all.iter().find(|message| message.seq == seq)?;
-    Some(to_message(run.scenario(), &all, message))
+    let in_flight = underway(run, index);
+    let message = in_flight.iter().find(|message| message.seq == seq)?;
+    Some(message_group(run.scenario(), &in_flight, message))
 }
 
-/// The script describes the message by what people can see. So if a setting changes later, the entry still finds the
-/// right message, unless that is no longer sent.
-fn to_message(scenario: &Scenario, all: &[Underway], message: &Underway) -> CommandGroup {
+/// The commands that drop or delay a message. Their entries identify it by its kind, sender and receiver. So if a setting changes
+/// later, an entry still finds the right message, unless that is no longer sent.
+fn message_group(scenario: &Scenario, in_flight: &[Underway], message: &Underway) -> CommandGroup {
     let is_at = |place: Place, named: Place| {
         if is_region(scenario, named) {
             scenario.structure.region_of(place) == scenario.structure.region_of(named)
@@ -317,19 +327,22 @@ fn to_message(scenario: &Scenario, all: &[Underway], message: &Underway) -> Comm
             && is_at(other.from, message.from)
             && is_at(other.to, message.to)
     };
-    let mut which = json!({
+    let mut selector = json!({
         "message": message.kind.name(),
-        "from": written(scenario, message.from),
-        "to": written(scenario, message.to),
+        "from": script_name(scenario, message.from),
+        "to": script_name(scenario, message.to),
     });
-    let number = all.iter().filter(is_alike).count();
+    let number = in_flight.iter().filter(is_alike).count();
     if number > 1 {
-        which["number"] = json!(number);
+        selector["number"] = json!(number);
     }
-    let drop = Command::new(tr!(context: "button", "Drop it"), json!({ "drop": which }));
+    let drop = Command::new(
+        tr!(context: "button", "Drop it"),
+        json!({ "drop": selector }),
+    );
     let delay = Command::new(
         tr!("Delay it by {DELAY_MS} ms"),
-        json!({ "delay": which, "by_ms": DELAY_MS }),
+        json!({ "delay": selector, "by_ms": DELAY_MS }),
     );
     CommandGroup::new(message.says.clone(), vec![drop, delay])
 }
@@ -339,32 +352,32 @@ pub fn neighbours(run: &dyn Run, place: Place) -> Vec<Place> {
     let scenario = run.scenario();
     let nodes = scenario.real_nodes().map(Place::Node);
     let clients = (0..scenario.clients.len() as u8).map(|client| Place::Client(ClientId(client)));
-    let talk = |other: &Place| *other != place && do_talk(run, place, *other);
-    nodes.chain(clients).filter(talk).collect()
+    let is_neighbour = |other: &Place| *other != place && exchange_messages(run, place, *other);
+    nodes.chain(clients).filter(is_neighbour).collect()
 }
 
-fn do_talk(run: &dyn Run, one: Place, other: Place) -> bool {
+fn exchange_messages(run: &dyn Run, end_a: Place, end_b: Place) -> bool {
     let structure = &run.scenario().structure;
     let settings = run.settings();
-    let are_coordinators = run.scenario().clients_coordinate();
-    match (one, other) {
+    let clients_coordinate = run.scenario().clients_coordinate();
+    match (end_a, end_b) {
         (Place::Client(_), Place::Client(_)) => false,
         (Place::Node(node), Place::Client(_)) | (Place::Client(_), Place::Node(node)) => {
-            match structure.proxy().filter(|_| !are_coordinators) {
-                Some(proxy) => node == proxy,
-                None => !structure.is_manager(node),
+            match structure.proxy() {
+                Some(proxy) if !clients_coordinate => node == proxy,
+                _ => !structure.is_manager(node),
             }
         }
         (Place::Node(a), Place::Node(b)) => match structure.kind {
             _ if structure.has_one_log() => true,
             // A follower hears only from the leader of its own region.
             ProtocolKind::SingleLeader | ProtocolKind::MultiLeader => {
-                let leads = |node: NodeId| {
+                let is_leader = |node: NodeId| {
                     structure.leader_of(structure.region_of(Place::Node(node))) == node
                 };
-                (leads(a) && leads(b))
-                    || (structure.region_of(one) == structure.region_of(other)
-                        && (leads(a) || leads(b)))
+                (is_leader(a) && is_leader(b))
+                    || (structure.region_of(end_a) == structure.region_of(end_b)
+                        && (is_leader(a) || is_leader(b)))
             }
             ProtocolKind::Leaderless => {
                 let proxied = structure
@@ -376,7 +389,7 @@ fn do_talk(run: &dyn Run, one: Place, other: Place) -> bool {
     }
 }
 
-/// What can be done to a region.
+/// The command that cuts a region off, or heals it.
 pub fn of_region(run: &dyn Run, region: RegionId) -> CommandGroup {
     let scenario = run.scenario();
     let name = &scenario.names.regions[usize::from(region.0)];
@@ -396,7 +409,7 @@ pub fn of_region(run: &dyn Run, region: RegionId) -> CommandGroup {
     )
 }
 
-/// What can be done to everything at once.
+/// The commands for the whole system.
 pub fn of_all(run: &dyn Run) -> Vec<Command> {
     let scenario = run.scenario();
     let mut commands = Vec::new();
@@ -406,19 +419,19 @@ pub fn of_all(run: &dyn Run) -> Vec<Command> {
             json!({ "heal": "all" }),
         ));
     }
-    let mut up = Vec::new();
+    let mut recoveries = Vec::new();
     for view in run.nodes() {
-        let name = written(scenario, Place::Node(view.id));
+        let name = script_name(scenario, Place::Node(view.id));
         if !view.up {
-            up.push(json!({ "restart": name }));
+            recoveries.push(json!({ "restart": name }));
         } else if view.paused {
-            up.push(json!({ "resume": name }));
+            recoveries.push(json!({ "resume": name }));
         }
     }
-    if !up.is_empty() {
+    if !recoveries.is_empty() {
         commands.push(Command {
             name: tr!("Bring everyone back up").to_owned(),
-            does: up,
+            does: recoveries,
         });
     }
     if !run.backups().is_empty() {
@@ -430,18 +443,18 @@ pub fn of_all(run: &dyn Run) -> Vec<Command> {
     commands
 }
 
-/// Restores every replica to its state at a moment.
+/// The script entry that restores every replica to its state at a moment.
 pub fn back_to(as_of: SimTime) -> Json {
     json!({ "restore": "all", "as_of_ms": as_of.0 / 1000 })
 }
 
 /// The name of a place as a script has it, whatever the page's language is.
-fn written(scenario: &Scenario, place: Place) -> &str {
+fn script_name(scenario: &Scenario, place: Place) -> &str {
     in_english(|| scenario.names.place(place))
 }
 
 fn is_region(scenario: &Scenario, place: Place) -> bool {
-    let name = written(scenario, place);
+    let name = script_name(scenario, place);
     scenario.names.regions.iter().any(|region| region == name)
 }
 
@@ -451,7 +464,7 @@ fn clock_matters(scenario: &Scenario, settings: &Settings, node: NodeId) -> bool
     let structure = &scenario.structure;
     match structure.kind {
         ProtocolKind::SingleLeader => {
-            let asks = |does: &Does| match does {
+            let calls_now = |does: &Does| match does {
                 Does::Steps(steps) => steps.iter().any(|step| {
                     matches!(
                         step.act.deed,
@@ -460,11 +473,11 @@ fn clock_matters(scenario: &Scenario, settings: &Settings, node: NodeId) -> bool
                 }),
                 Does::Random { .. } => false,
             };
-            settings.fencing.is_some() || scenario.clients.iter().any(|plan| asks(&plan.does))
+            settings.fencing.is_some() || scenario.clients.iter().any(|plan| calls_now(&plan.does))
         }
         ProtocolKind::MultiLeader => {
-            let leads = structure.leader_of(structure.region_of(Place::Node(node))) == node;
-            leads
+            let is_leader = structure.leader_of(structure.region_of(Place::Node(node))) == node;
+            is_leader
                 && matches!(
                     structure.conflicts,
                     Conflicts::LastWriteWins | Conflicts::Merge

@@ -1,4 +1,4 @@
-//! What may be wrong with a scenario that can run.
+//! Warnings about a scenario that is valid, but probably not what its author meant.
 
 use replication::scenario::Scenario;
 use replication::warning::{self, Warning};
@@ -8,8 +8,8 @@ const EVENTS_MAX: u32 = 30_000;
 
 /// The warnings about a scenario and the text that it was read from.
 pub fn warnings(scenario: &Scenario, text: &str) -> Vec<Warning> {
-    let own = scenario.seed..scenario.seed + 1;
-    let of_scenario = warning::of_scenario(scenario, own, EVENTS_MAX);
+    let seeds = scenario.seed..scenario.seed + 1;
+    let of_scenario = warning::of_scenario(scenario, seeds, EVENTS_MAX);
     warning::of_text(text)
         .into_iter()
         .chain(of_scenario)

@@ -1,4 +1,4 @@
-//! What helps the visitor to change a run.
+//! Builds changes of a scenario: script entries for faults and requests, presets of real systems, and changes of structure.
 
 pub mod commands;
 pub mod lints;

@@ -1,4 +1,4 @@
-//! What the buttons on the stage do. Each gives one entry for the script, and asks the visitor nothing.
+//! Turns a press of a button on the stage (write, read, crash, cut and so on) into a script entry, without asking the user anything.
 
 use replication::primitives::ids::{ClientId, KeyId, Value};
 use replication::run::Run;
@@ -12,8 +12,8 @@ use text::msg;
 
 use crate::scenario_changes::requests;
 
-/// Texts to write, before they get numbers.
-const WORDS: [&str; 8] = [
+/// The texts that a click writes. When all are used, they get a number.
+const SAMPLE_TEXTS: [&str; 8] = [
     msg!(context: "story", "Hello"),
     msg!(context: "story", "Yes"),
     msg!(context: "story", "No"),
@@ -24,15 +24,18 @@ const WORDS: [&str; 8] = [
     msg!(context: "story", "Bye"),
 ];
 
+/// How many trace records are searched for written values that may still be in flight.
+const RECORDS_BACK_MAX: usize = 2000;
+
 /// The script entry for a button, at the run's cursor.
 pub fn entry(run: &dyn Run, press: Press) -> Json {
-    in_english(|| with_written_names(run, press))
+    in_english(|| untranslated_entry(run, press))
 }
 
-fn with_written_names(run: &dyn Run, press: Press) -> Json {
+fn untranslated_entry(run: &dyn Run, press: Press) -> Json {
     let names = &run.scenario().names;
     let (verb, node, other) = match press {
-        Press::Write(client) => return write(run, client),
+        Press::Write(client) => return write_entry(run, client),
         Press::Read(client) => {
             let keys = usual_keys(run.scenario(), client, false).into_iter();
             let keys: Vec<String> = keys.map(|key| names.key(key).to_owned()).collect();
@@ -51,15 +54,15 @@ fn with_written_names(run: &dyn Run, press: Press) -> Json {
 }
 
 /// The keys of a client's first write or first read. If it has none of that kind, the keys of its other operations.
-fn usual_keys(scenario: &Scenario, client: ClientId, writes: bool) -> Vec<KeyId> {
+fn usual_keys(scenario: &Scenario, client: ClientId, for_write: bool) -> Vec<KeyId> {
     let mut keys = match &scenario.clients[usize::from(client.0)].does {
         Does::Random { keys, .. } => keys.to_vec(),
         Does::Steps(steps) => {
             let mut operations = steps.iter().map(|step| step.act.deed);
-            let alike = operations
+            let same_kind = operations
                 .clone()
-                .find(|it| matches!(it, ClientOperation::Write(..)) == writes);
-            match alike.or(operations.next()) {
+                .find(|operation| matches!(operation, ClientOperation::Write(..)) == for_write);
+            match same_kind.or(operations.next()) {
                 Some(ClientOperation::Write(key, _)) => vec![key],
                 Some(ClientOperation::Read(keys)) => keys.iter().collect(),
                 None => Vec::new(),
@@ -72,15 +75,15 @@ fn usual_keys(scenario: &Scenario, client: ClientId, writes: bool) -> Vec<KeyId>
     keys
 }
 
-/// A write whose value is on no copy and on no wire, so that it can be told from all others.
-fn write(run: &dyn Run, client: ClientId) -> Json {
+/// A write whose value is on no replica and in no message, so that it can be told apart from all others.
+fn write_entry(run: &dyn Run, client: ClientId) -> Json {
     let scenario = run.scenario();
     let names = &scenario.names;
     let key = usual_keys(scenario, client, true)[0];
-    let place = usize::from(key.0);
+    let key_index = usize::from(key.0);
     let mut known: Vec<Value> = Vec::new();
     for node in run.nodes() {
-        known.extend(node.held.get(place).map(|held| held.value));
+        known.extend(node.held.get(key_index).map(|held| held.value));
         known.extend(node.siblings.iter().map(|(_, held)| held.value));
     }
     let recent = run.records()[..run.happened()]
@@ -89,36 +92,43 @@ fn write(run: &dyn Run, client: ClientId) -> Json {
         .take(RECORDS_BACK_MAX);
     for record in recent {
         if let Kind::Invoked {
-            action: Action::Write {
-                key: of, change, ..
-            },
+            action:
+                Action::Write {
+                    key: written_key,
+                    change,
+                    ..
+                },
             ..
         } = record.kind
-            && of == key
+            && written_key == key
         {
             known.push(change.applied_to(Value::Absent));
         }
     }
-    let way = requests::ways(scenario, key, false)[0];
-    let shown_as = scenario.shown_as.get(place).copied().unwrap_or_default();
+    let usual_kind = requests::ways(scenario, key, false)[0];
+    let shown_as = scenario
+        .shown_as
+        .get(key_index)
+        .copied()
+        .unwrap_or_default();
     let is_money = shown_as == ShownAs::Money;
     let is_text = match known.iter().find(|value| **value != Value::Absent) {
         Some(value) => matches!(value, Value::Text(_)),
         None => !is_money && shown_as != ShownAs::Counter && !names.texts.is_empty(),
     };
-    let (verb, value): (&str, Json) = if way.name == "insert" {
+    let (verb, value): (&str, Json) = if usual_kind.name == "insert" {
         let nodes = run.nodes();
-        let held = nodes.iter().filter_map(|node| node.held.get(place));
+        let held = nodes.iter().filter_map(|node| node.held.get(key_index));
         let items = held.flat_map(|held| held.value.items().iter());
         let items: Vec<usize> = items.map(|item| usize::from(item.0)).collect();
-        // The number of items is limited, so only the story's own are used. If all are there, one is taken out.
+        // The number of items is limited, so only the story's own are used. If the set has them all, one is removed.
         match (0..names.items.len()).find(|item| !items.contains(item)) {
             Some(item) => ("insert", names.items[item].as_str().into()),
-            None if names.items.is_empty() => ("insert", WORDS[0].into()),
+            None if names.items.is_empty() => ("insert", SAMPLE_TEXTS[0].into()),
             None => ("remove", names.items[0].as_str().into()),
         }
     } else if DisplayOptions::of(scenario).values == Values::Posts {
-        // The next number belongs to the person's next step, so this posts the newest one again.
+        // The next number belongs to the client's next step, so this posts the newest one again.
         let numbers = known.iter().filter_map(|value| {
             if let Value::Number(number) = value {
                 Some(*number)
@@ -127,15 +137,21 @@ fn write(run: &dyn Run, client: ClientId) -> Json {
             }
         });
         ("write", numbers.max().unwrap_or(1).into())
-    } else if way.name == "add" || (shown_as == ShownAs::Counter && !is_text) {
+    } else if usual_kind.name == "add" || (shown_as == ShownAs::Counter && !is_text) {
         ("add", if is_money { 5 } else { 1 }.into())
     } else {
         let known: Vec<String> = known.iter().map(|value| names.value(*value)).collect();
-        let candidate = |i: usize| match (is_text, i / WORDS.len()) {
-            (true, 0) => Json::from(WORDS[i]),
-            (true, round) => format!("{} {round}", WORDS[i % WORDS.len()]).into(),
-            (false, _) if is_money => (25 + 10 * i).into(),
-            (false, _) => (1 + i).into(),
+        let candidate = |index: usize| -> Json {
+            if is_text {
+                match index / SAMPLE_TEXTS.len() {
+                    0 => SAMPLE_TEXTS[index].into(),
+                    round => format!("{} {round}", SAMPLE_TEXTS[index % SAMPLE_TEXTS.len()]).into(),
+                }
+            } else if is_money {
+                (25 + 10 * index).into()
+            } else {
+                (1 + index).into()
+            }
         };
         let is_fresh = |value: &Json| {
             let text = value
@@ -148,9 +164,6 @@ fn write(run: &dyn Run, client: ClientId) -> Json {
     };
     json!({ "client": names.client(client), verb: { names.key(key): value } })
 }
-
-/// How many records are searched for values that may still be on their way.
-const RECORDS_BACK_MAX: usize = 2000;
 
 #[cfg(test)]
 mod tests {

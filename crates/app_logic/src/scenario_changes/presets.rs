@@ -1,11 +1,11 @@
-//! The settings of a real system, applied to a scenario of any kind.
+//! Applies a preset (the settings of a real system, such as PostgreSQL) to a scenario, even one with another protocol.
 
 use playground::is_stretched_timeout;
 use replication::scenario::presets::{Preset, has_value, is_default};
 use replication::scenario::{ProtocolKind, Scenario, ScenarioError, fields, limits};
 use serde_json::Value as Json;
 
-use crate::scenario_changes::reshape::{of_kind, of_regions};
+use crate::scenario_changes::reshape::{with_protocol, with_regions};
 
 /// The preset that the settings come from, unless one of them has been changed since. A failover tool is no such change.
 /// `document` has the parts of the scenario that decide the settings. An option that it does not name has its default, so a file
@@ -33,38 +33,38 @@ pub(crate) fn fits_in_run(preset: &Preset, scenario: &Scenario) -> bool {
 /// region's writes, and nobody runs such a system like that.
 const NODES_IN_REGION: u64 = 3;
 
-/// Applies the preset to a scenario. If the scenario is of another kind, it is changed to the
-/// preset's kind first.
+/// Applies the preset to a scenario. If the scenario has another protocol, it is converted to the preset's protocol first.
 ///
 /// # Errors
-/// If the scenario has something that does not fit the new kind.
+/// If the scenario has something that does not fit the new protocol.
 pub(crate) fn on_its_kind(preset: &Preset, scenario: &Scenario) -> Result<Scenario, ScenarioError> {
     let mut scenario = scenario.clone();
     let kind = kind_named(&preset.kind);
     if scenario.structure.kind != kind || scenario.is_chain() {
-        scenario = Scenario::from_document(of_kind(&scenario, kind))?;
+        scenario = Scenario::from_document(with_protocol(&scenario, kind))?;
     }
     // The regions stay. They get more replicas if the system needs them.
     let (regions, nodes) = (scenario.structure.regions, scenario.structure.nodes);
     let mut changes = preset.changes_in(&scenario.document);
-    let is_local =
+    let has_local_quorum =
         changes.any(|(pointer, to)| pointer == "/protocol/write_quorum" && *to == "own_region");
-    let least = if is_local {
+    let nodes_min = if has_local_quorum {
         Some((NODES_IN_REGION * u64::from(regions)).min(*limits::NODES.end()))
     } else {
         preset.nodes()
     };
     drop(changes);
-    if let Some(least) = least.filter(|least| *least > nodes.into())
+    if let Some(nodes_min) = nodes_min
+        && nodes_min > nodes.into()
         && regions > 1
     {
-        let document = of_regions(&scenario, regions.into(), least);
+        let document = with_regions(&scenario, regions.into(), nodes_min);
         scenario = Scenario::from_document(document)?;
     }
     Ok(preset.applied_to(&scenario)?.with_time_for_failover())
 }
 
-/// The system that serves as an example if the settings are those of none: its name, and its preset.
+/// The name and the preset ID of the system that serves as an example for a protocol, if the settings are those of no system.
 pub fn best_known(kind: ProtocolKind) -> (&'static str, &'static str) {
     match kind {
         ProtocolKind::SingleLeader => ("PostgreSQL", "postgresql"),
@@ -73,7 +73,7 @@ pub fn best_known(kind: ProtocolKind) -> (&'static str, &'static str) {
     }
 }
 
-/// The kind of replication of this name in files.
+/// The protocol with this name in a scenario file.
 pub fn kind_named(kind: &str) -> ProtocolKind {
     match kind {
         "multi_leader" => ProtocolKind::MultiLeader,
@@ -112,7 +112,7 @@ mod tests {
     #[test]
     fn a_quorum_of_the_own_region_has_three_copies_there() {
         let own = shipped::one("everyone-reads-and-writes");
-        let own = Scenario::from_document(of_regions(&own, 2, 3)).unwrap();
+        let own = Scenario::from_document(with_regions(&own, 2, 3)).unwrap();
         let presets = presets();
         let copies = |id: &str| {
             let preset = presets.iter().find(|preset| preset.id == id).unwrap();

@@ -1,4 +1,4 @@
-//! The requests that a visitor can let a client send: write a key, or read some keys.
+//! The request dialog's logic: lists the kinds of write that a key allows, and builds the script entry for a write or a read.
 
 use replication::primitives::ids::{Change, KeyId};
 use replication::scenario::{
@@ -11,124 +11,134 @@ use text::msg;
 /// A kind of write to a key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct WriteKind {
-    /// A short, unique name.
+    /// A unique name: the verb of the script entry, or the function to call.
     pub name: &'static str,
-    /// Its text on the page.
+    /// The text on the page.
     pub words: &'static str,
-    value: Value,
+    input: WriteInput,
 }
 
 /// Where the value of a write comes from.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Value {
-    /// The visitor types a number or a text.
+enum WriteInput {
+    /// The user types a number or a text.
     Typed,
-    /// The visitor names an item of a set.
+    /// The user names an item of a set.
     Item,
     /// The write has no value: it erases the key.
     Nothing,
-    /// Each replica evaluates the function that the way is named after.
+    /// Each replica evaluates the function that the [`WriteKind`] is named after.
     Called,
 }
 
-const fn way(name: &'static str, words: &'static str, value: Value) -> WriteKind {
-    WriteKind { name, words, value }
+const fn write_kind(name: &'static str, label: &'static str, input: WriteInput) -> WriteKind {
+    WriteKind {
+        name,
+        words: label,
+        input,
+    }
 }
 
-const SET: WriteKind = way(
+const SET: WriteKind = write_kind(
     "write",
     msg!(context: "what a write does to a key", "set it to"),
-    Value::Typed,
+    WriteInput::Typed,
 );
-const ADD: WriteKind = way(
+const ADD: WriteKind = write_kind(
     "add",
     msg!(context: "what a write does to a key", "add to it"),
-    Value::Typed,
+    WriteInput::Typed,
 );
-const INSERT: WriteKind = way(
+const INSERT: WriteKind = write_kind(
     "insert",
     msg!(context: "what a write does to a key", "put in"),
-    Value::Item,
+    WriteInput::Item,
 );
-const REMOVE: WriteKind = way(
+const REMOVE: WriteKind = write_kind(
     "remove",
     msg!(context: "what a write does to a key", "take out"),
-    Value::Item,
+    WriteInput::Item,
 );
-const ERASE: WriteKind = way(
+const ERASE: WriteKind = write_kind(
     "erase",
     msg!(context: "what a write does to a key", "erase it"),
-    Value::Nothing,
+    WriteInput::Nothing,
 );
 /// Functions that each replica evaluates itself, if statements are replicated.
 const CALLS: [WriteKind; 4] = [
-    way(
+    write_kind(
         "NOW()",
         msg!(context: "what a write does to a key", "set it to NOW()"),
-        Value::Called,
+        WriteInput::Called,
     ),
-    way(
+    write_kind(
         "RAND()",
         msg!(context: "what a write does to a key", "set it to RAND()"),
-        Value::Called,
+        WriteInput::Called,
     ),
-    way(
+    write_kind(
         "UUID()",
         msg!(context: "what a write does to a key", "set it to UUID()"),
-        Value::Called,
+        WriteInput::Called,
     ),
-    way(
+    write_kind(
         "NEXT_ID()",
         msg!(context: "what a write does to a key", "set it to NEXT_ID()"),
-        Value::Called,
+        WriteInput::Called,
     ),
 ];
 
 impl WriteKind {
-    /// Whether the visitor has to say what to write.
+    /// Whether the user has to say what to write.
     pub fn asks_for_value(self) -> bool {
-        matches!(self.value, Value::Typed | Value::Item)
+        matches!(self.input, WriteInput::Typed | WriteInput::Item)
     }
 }
 
-/// The kinds of writes that a key allows, the usual one first. `evaluated` says whether replicas evaluate statements.
-pub fn ways(scenario: &Scenario, key: KeyId, evaluated: bool) -> Vec<WriteKind> {
+/// The kinds of writes that a key allows, the usual one first. Functions such as `NOW()` need `replicates_statements`.
+pub fn ways(scenario: &Scenario, key: KeyId, replicates_statements: bool) -> Vec<WriteKind> {
     let structure = &scenario.structure;
-    let merged =
+    let merges_conflicts =
         structure.kind == ProtocolKind::MultiLeader && structure.conflicts == Conflicts::Merge;
-    let (is_set, is_counter) = uses(scenario, key);
-    let mut ways = match (is_set, is_counter) {
-        (true, _) => vec![INSERT, REMOVE],
-        (false, true) if merged => vec![ADD],
-        (false, false) if merged => vec![SET, ERASE],
-        (false, _) => vec![SET, ADD, ERASE],
+    let (is_set, is_counter) = key_usage(scenario, key);
+    let mut kinds = if is_set {
+        vec![INSERT, REMOVE]
+    } else if !merges_conflicts {
+        vec![SET, ADD, ERASE]
+    } else if is_counter {
+        vec![ADD]
+    } else {
+        vec![SET, ERASE]
     };
-    if is_set && !merged {
-        ways.push(ERASE);
+    if is_set && !merges_conflicts {
+        kinds.push(ERASE);
     }
-    if evaluated && !is_set {
-        ways.extend(CALLS);
+    if replicates_statements && !is_set {
+        kinds.extend(CALLS);
     }
-    for way in &mut ways {
-        way.words = tr_in("what a write does to a key", way.words);
+    for kind in &mut kinds {
+        kind.words = tr_in("what a write does to a key", kind.words);
     }
-    ways
+    kinds
 }
 
 /// Whether the clients of a scenario use a key as a set, and whether as a counter.
-fn uses(scenario: &Scenario, key: KeyId) -> (bool, bool) {
+fn key_usage(scenario: &Scenario, key: KeyId) -> (bool, bool) {
     let (mut is_set, mut is_counter) = (false, false);
     for plan in &scenario.clients {
         match &plan.does {
             Does::Steps(steps) => {
                 for step in steps {
                     match step.act.deed {
-                        ClientOperation::Write(of, Change::Add(_)) if of == key => {
+                        ClientOperation::Write(written_key, Change::Add(_))
+                            if written_key == key =>
+                        {
                             is_counter = true
                         }
-                        ClientOperation::Write(of, Change::Insert(_) | Change::Remove(_))
-                            if of == key =>
-                        {
+                        ClientOperation::Write(
+                            written_key,
+                            Change::Insert(_) | Change::Remove(_),
+                        ) if written_key == key => {
                             is_set = true;
                         }
                         _ => {}
@@ -147,39 +157,43 @@ fn uses(scenario: &Scenario, key: KeyId) -> (bool, bool) {
 }
 
 /// Whether a key takes items, and the value that the page proposes for a write.
-pub fn proposal(scenario: &Scenario, ways: &[WriteKind]) -> (bool, String) {
-    let of_items = ways.first().is_some_and(|way| way.value == Value::Item);
-    let item = scenario.names.items.first().filter(|_| of_items);
-    (of_items, item.map_or_else(|| "0".to_owned(), Clone::clone))
+pub fn proposal(scenario: &Scenario, kinds: &[WriteKind]) -> (bool, String) {
+    let takes_items = kinds
+        .first()
+        .is_some_and(|kind| kind.input == WriteInput::Item);
+    match scenario.names.items.first() {
+        Some(item) if takes_items => (takes_items, item.clone()),
+        _ => (takes_items, "0".to_owned()),
+    }
 }
 
-/// The script entry of a write. `typed` is the visitor's text. `w` is the number of copies that the visitor chose; if
+/// The script entry of a write. `typed` is the user's text. `w` is the number of copies that the user chose; if
 /// it is not a number, the setting decides.
-pub fn write(client: &str, key: &str, way: WriteKind, typed: &str, w: &str) -> Json {
-    let (verb, value) = match way.value {
-        Value::Typed => (way.name, number_or_text(typed)),
-        Value::Item => (way.name, typed.into()),
-        Value::Nothing => ("write", Json::Null),
-        Value::Called => ("write", json!({ "call": way.name })),
+pub fn write(client: &str, key: &str, kind: WriteKind, typed: &str, w: &str) -> Json {
+    let (verb, value) = match kind.input {
+        WriteInput::Typed => (kind.name, number_or_text(typed)),
+        WriteInput::Item => (kind.name, typed.into()),
+        WriteInput::Nothing => ("write", Json::Null),
+        WriteInput::Called => ("write", json!({ "call": kind.name })),
     };
     let mut entry = json!({ "client": client });
     entry[verb] = json!({ key: value });
-    count_in(&mut entry, "w", w);
+    set_quorum(&mut entry, "w", w);
     entry
 }
 
-/// The script entry of a read. `r` is the number of copies that the visitor chose. `path` is the read path; empty if
+/// The script entry of a read. `r` is the number of copies that the user chose. `path` is the read path; empty if
 /// there is no choice.
 pub fn read(client: &str, keys: &[String], r: &str, path: &str) -> Json {
     let mut entry = json!({ "client": client, "read": keys });
-    count_in(&mut entry, "r", r);
+    set_quorum(&mut entry, "r", r);
     if !path.is_empty() {
         entry["path"] = path.into();
     }
     entry
 }
 
-fn count_in(entry: &mut Json, field: &str, chosen: &str) {
+fn set_quorum(entry: &mut Json, field: &str, chosen: &str) {
     if let Ok(count) = chosen.parse::<u64>() {
         entry[field] = count.into();
     }

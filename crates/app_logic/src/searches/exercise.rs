@@ -1,4 +1,6 @@
-//! An exercise in words: the goal of a scenario, and the result of an attempt.
+//! The texts of an exercise: its task, and the result of an attempt.
+//!
+//! An exercise is a scenario with a [`Goal`]. The user changes its settings, and an [`Attempt`] checks them under many seeds.
 
 use narration::quantity::listed;
 use replication::fixes::{Attempt, AttemptOutcome, Locks, Refutation};
@@ -13,21 +15,21 @@ use crate::knobs::{self, Board, Knob, KnobChange};
 /// What a stale read misses.
 const A_DONE_WRITE: &str = msg!("a write that was already “done”");
 
-/// What is said of a run that differs from the exercise in a locked place.
+/// The message for a run that changes a locked setting.
 pub const LOCKED: &str =
     msg!("This run does not count, because it changes something that the exercise has locked.");
 
-/// Whether a scenario differs from the exercise in a locked place.
+/// Whether a scenario differs from the exercise in a locked setting.
 pub fn breaks_a_lock(exercise: &Scenario, scenario: &Scenario) -> bool {
     Locks::of(exercise).is_some_and(|locks| !locks.changed(exercise, scenario).is_empty())
 }
 
-/// What the exercise asks the visitor to do.
-pub fn task(goal: &Goal, board: &Board) -> String {
-    let mut wanted = Vec::new();
+/// What the exercise asks the user to do.
+pub fn task(goal: &Goal, ctx: &Board) -> String {
+    let mut conditions = Vec::new();
     if !goal.keep.is_empty() {
         let titles = listed(&Vec::from_iter(goal.keep.iter().map(quoted)));
-        wanted.push(trn!(
+        conditions.push(trn!(
             goal.keep.len(),
             "the promise {titles} is kept",
             "the promises {titles} are kept"
@@ -37,14 +39,14 @@ pub fn task(goal: &Goal, board: &Board) -> String {
     match goal.stale_reads {
         None => {}
         // Not "returns an old value": a figure says that, too, if a read misses a write that is not “done” yet.
-        Some(0) => wanted.push(tr!("no read misses {a_done_write}")),
-        Some(most) => wanted.push(trn!(
+        Some(0) => conditions.push(tr!("no read misses {a_done_write}")),
+        Some(most) => conditions.push(trn!(
             most,
             "at most {most} reads miss {a_done_write}",
             "at most {most} reads miss {a_done_write}"
         )),
     }
-    let (seeds, this_holds) = (goal.seeds, listed(&wanted));
+    let (seeds, this_holds) = (goal.seeds, listed(&conditions));
     let task = trn!(
         seeds,
         "Change the settings so that in {seeds} runs {this_holds}. The runs differ only by chance.",
@@ -53,8 +55,8 @@ pub fn task(goal: &Goal, board: &Board) -> String {
     if goal.least.is_empty() {
         return task;
     }
-    let least = goal.least.iter().map(|pointer| name(board, pointer));
-    let settings = listed(&Vec::from_iter(least));
+    let labels = goal.least.iter().map(|pointer| setting_label(ctx, pointer));
+    let settings = listed(&Vec::from_iter(labels));
     sentences(&[task, tr!("Find the lowest values that work: {settings}.")])
 }
 
@@ -62,8 +64,8 @@ fn quoted(promise: &Promise) -> String {
     tr!("“{title}”", title = tr(promise.title()))
 }
 
-/// The result of an attempt; empty while it runs.
-pub fn said(attempt: &Attempt, board: &Board) -> String {
+/// The result of an attempt. Empty while the attempt runs.
+pub fn said(attempt: &Attempt, ctx: &Board) -> String {
     if !attempt.locked().is_empty() {
         return tr(LOCKED).to_owned();
     }
@@ -97,7 +99,7 @@ pub fn said(attempt: &Attempt, board: &Board) -> String {
         Some(AttemptOutcome::Untested(promise)) if !is_asked_for(attempt, promise) => {
             tr!("Not yet: no write or no read succeeded, so the runs show nothing.").to_owned()
         }
-        // No answer tests it. It stays untested if nothing makes the copies equal.
+        // No reply to a client tests convergence. It stays untested if nothing makes the copies equal.
         Some(AttemptOutcome::Untested(Promise::Convergence)) => {
             tr!("Not yet: with these settings, nothing makes sure that all copies end with the same data.").to_owned()
         }
@@ -116,7 +118,7 @@ pub fn said(attempt: &Attempt, board: &Board) -> String {
             seeds,
             "It works in all {seeds} runs. But one setting is higher than it has to be: {setting}.",
             "It works in all {seeds} runs. But one setting is higher than it has to be: {setting}.",
-            setting = name(board, &pointer)
+            setting = setting_label(ctx, &pointer)
         ),
     }
 }
@@ -126,7 +128,11 @@ pub fn remarks(attempt: &Attempt) -> String {
     if attempt.outcome() != Some(AttemptOutcome::Reached) {
         return String::new();
     }
-    sentences(&[flaw(attempt), unsure(attempt), not_asked_for(attempt)])
+    sentences(&[
+        flaw_remark(attempt),
+        model_limit_remark(attempt),
+        other_violations_remark(attempt),
+    ])
 }
 
 fn is_asked_for(attempt: &Attempt, promise: Promise) -> bool {
@@ -135,18 +141,19 @@ fn is_asked_for(attempt: &Attempt, promise: Promise) -> bool {
 }
 
 /// What is wrong with a solution, if the exercise allows no better one.
-fn flaw(attempt: &Attempt) -> String {
+fn flaw_remark(attempt: &Attempt) -> String {
     attempt.flaw().map_or_else(String::new, |why| {
         tr!("This exercise allows nothing better, but {why}.")
     })
 }
 
 /// Names the promises of the goal that only the model keeps. The exercise is about the model, so it is solved all the same.
-fn unsure(attempt: &Attempt) -> String {
-    let all = beyond_the_model(attempt.scenario()).into_iter();
+fn model_limit_remark(attempt: &Attempt) -> String {
+    let uncertain = beyond_the_model(attempt.scenario()).into_iter();
     let titles = Vec::from_iter(
-        all.filter(|it| is_asked_for(attempt, *it))
-            .map(|it| quoted(&it)),
+        uncertain
+            .filter(|promise| is_asked_for(attempt, *promise))
+            .map(|promise| quoted(&promise)),
     );
     if titles.is_empty() {
         String::new()
@@ -160,7 +167,7 @@ fn unsure(attempt: &Attempt) -> String {
 
 /// Names the promises that some runs break although the goal is reached. Without this sentence, their red marks would
 /// be puzzling.
-fn not_asked_for(attempt: &Attempt) -> String {
+fn other_violations_remark(attempt: &Attempt) -> String {
     let sample = attempt.sample();
     let broken = Promise::STANDARD
         .iter()
@@ -175,21 +182,21 @@ fn not_asked_for(attempt: &Attempt) -> String {
 }
 
 /// The page's name for the setting at a JSON pointer; the pointer itself if there is no slider for it.
-fn name(board: &Board, pointer: &str) -> String {
-    let mut open = knobs::all(board);
-    while let Some(knob) = open.pop() {
+fn setting_label(ctx: &Board, pointer: &str) -> String {
+    let mut pending = knobs::all(ctx);
+    while let Some(knob) = pending.pop() {
         match knob {
             Knob::Slider(slider) => {
-                let change = slider.places.first().map(|place| &place.change);
-                if let Some(KnobChange::Set(set) | KnobChange::Renew(set)) = change
-                    && set.iter().any(|(place, _)| place == pointer)
+                let change = slider.places.first().map(|stop| &stop.change);
+                if let Some(KnobChange::Set(values) | KnobChange::SetAndRestart(values)) = change
+                    && values.iter().any(|(changed, _)| changed == pointer)
                 {
                     return slider.name;
                 }
             }
-            Knob::Choice(choice) => open.extend(choice.more),
+            Knob::Choice(choice) => pending.extend(choice.children),
             Knob::Group(_, knobs) => {
-                open.extend(knobs);
+                pending.extend(knobs);
             }
             _ => {}
         }
@@ -232,7 +239,7 @@ mod tests {
             let document = json!({ "version": 1, "title": "Two keys", "preset": "couchdb", "goal": { "keep": ["causal"], "seeds": 3 },
                 "clients": [{ "name": "Ann", "does": keys.map(|key| json!({ "write": { key: 1 } })) }] });
             let scenario = Arc::new(Scenario::from_document(document).unwrap());
-            let said = unsure(&Attempt::new(&scenario, None));
+            let said = model_limit_remark(&Attempt::new(&scenario, None));
             assert_eq!(
                 said.starts_with("But the real system can still break “Causal"),
                 is_unsure,

@@ -1,7 +1,7 @@
-//! Answers “Can it ever break?”: searches through every order of events, under the settings of a run.
+//! Answers “Can it ever break?” with the model checker, which tries every order of events under the settings of a run.
 //!
-//! A worker does the searching, in pieces. The page asks for [the next piece](Searches::next_ask), and brings back what
-//! the worker's [`Searcher`] returned.
+//! [`Searches`] lives in the page, and has one search for each promise. A [`Searcher`] in a worker runs it in time slices:
+//! the page sends [the next request](Searches::next_ask), and passes the worker's report back.
 
 use std::sync::Arc;
 
@@ -13,64 +13,64 @@ use replication::scenario::{Promotion, ProtocolKind, ReadPolicy, Scenario, Token
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
-/// The most states of one search: a phone has room for that.
-const STATES: u32 = 3_000_000;
+/// The most states of one search. A phone has memory for that many.
+const STATES_MAX: u32 = 3_000_000;
 /// A search that nobody has asked for stops after about this many states.
-const SHORT_STATES: u32 = 100_000;
+const SHORT_SEARCH_STATES: u32 = 100_000;
 /// The most bytes of one search.
-pub(super) const BYTES: usize = 300_000_000;
+pub(super) const MEMORY_BYTES_MAX: usize = 300_000_000;
 /// The shortest time after which a failover manager considers a leader down, in milliseconds.
-const MANAGER_MS: u64 = 300;
+const MANAGER_TIMEOUT_MS_MIN: u64 = 300;
 /// A searcher explores this many states before it looks at the clock.
-pub(super) const SLICE: u32 = 1_000;
+pub(super) const STATES_PER_SLICE: u32 = 1_000;
 
-/// A promise, and what is known about it.
+/// The search for a violation of one promise.
 #[derive(Clone, Debug)]
 pub struct Exploration {
     /// The promise.
     pub promise: Promise,
     /// How far the search is.
     pub finding: SearchFinding,
-    /// What it has found so far, in words.
+    /// What the search has found so far, as a sentence.
     pub says: String,
-    /// Whether `says` tells why there can be no search. That is English in every language.
+    /// Whether the summary says why there can be no search. That text is English in every language.
     pub is_refused: bool,
-    /// The scenario that is searched.
+    /// The scenario that is searched, as JSON.
     document: String,
-    /// Whether the visitor has asked for more than a short search.
+    /// Whether the user has asked for more than a short search.
     is_long: bool,
 }
 
 /// How far a search is.
 #[derive(Clone, Debug, PartialEq)]
 pub enum SearchFinding {
-    /// It waits for its turn.
+    /// The search waits for its turn.
     Waiting,
-    /// It is under way.
+    /// The search is running.
     Searching,
-    /// It was stopped early. A longer search may have an answer.
+    /// The search was stopped early. A longer one may have an answer.
     CutShort,
     /// There is no answer: the search was refused, has reached its limit, or never tests the promise.
     Unanswered,
     /// No order of events breaks the promise.
     Never,
-    /// This is the shortest run that breaks it.
+    /// The shortest run that breaks the promise.
     Broken(Arc<Scenario>),
 }
 
 /// A search for each promise, one after the other.
 #[derive(Clone, Debug, Default)]
 pub struct Searches {
-    cases: Vec<Exploration>,
+    explorations: Vec<Exploration>,
 }
 
 impl Searches {
     /// Plans a short search for each promise, under these settings.
     pub fn of(scenario: &Scenario) -> Self {
-        let case = |promise: Promise| {
-            let (document, says, finding) = match small(scenario, promise) {
-                Ok(it) => (
-                    it.document.to_string(),
+        let plan = |promise: Promise| {
+            let (document, refusal, finding) = match minimal_scenario(scenario, promise) {
+                Ok(minimal) => (
+                    minimal.document.to_string(),
                     String::new(),
                     SearchFinding::Waiting,
                 ),
@@ -79,27 +79,31 @@ impl Searches {
             Exploration {
                 promise,
                 finding,
-                is_refused: !says.is_empty(),
-                says,
+                is_refused: !refusal.is_empty(),
+                says: refusal,
                 document,
                 is_long: false,
             }
         };
         Searches {
-            cases: Search::promises(scenario).into_iter().map(case).collect(),
+            explorations: Search::promises(scenario).into_iter().map(plan).collect(),
         }
     }
 
-    /// All cases.
+    /// The search for each promise.
     pub fn cases(&self) -> &[Exploration] {
-        &self.cases
+        &self.explorations
     }
 
-    /// Searches to the end for a promise whose search was cut short, or cuts its search short.
+    /// Resumes a stopped search, this time to its end, or stops a pending one.
     pub fn toggle(&mut self, promise: Promise) {
-        for case in self.cases.iter_mut().filter(|case| case.promise == promise) {
-            case.is_long = true;
-            case.finding = match &case.finding {
+        for exploration in self
+            .explorations
+            .iter_mut()
+            .filter(|exploration| exploration.promise == promise)
+        {
+            exploration.is_long = true;
+            exploration.finding = match &exploration.finding {
                 SearchFinding::CutShort => SearchFinding::Waiting,
                 SearchFinding::Waiting | SearchFinding::Searching => SearchFinding::CutShort,
                 other => other.clone(),
@@ -107,54 +111,65 @@ impl Searches {
         }
     }
 
-    /// Cuts all searches short that are not over.
+    /// Stops all pending searches.
     pub fn stop(&mut self) {
-        for case in self.cases.iter_mut().filter(|case| case.is_open()) {
-            case.finding = SearchFinding::CutShort;
+        for exploration in self
+            .explorations
+            .iter_mut()
+            .filter(|exploration| exploration.is_open())
+        {
+            exploration.finding = SearchFinding::CutShort;
         }
     }
 
-    /// The next question for the searcher: a document and the name of a promise. Both are empty if it should continue.
-    /// `None` if all searches are over. Ask again only once the answer is taken.
+    /// The next request for the [`Searcher`]: a scenario's document and the name of a promise. Both are empty if it should continue
+    /// its search. `None` if all searches are over. Call this again only after [`Searches::take`].
     pub fn next_ask(&mut self) -> Option<(String, &'static str)> {
-        if self.under_way().is_some() {
+        if self.running_search().is_some() {
             return Some((String::new(), ""));
         }
-        let case = self.cases.iter_mut().find(|case| case.is_open())?;
-        case.finding = SearchFinding::Searching;
-        Some((case.document.clone(), case.promise.name()))
+        let exploration = self
+            .explorations
+            .iter_mut()
+            .find(|exploration| exploration.is_open())?;
+        exploration.finding = SearchFinding::Searching;
+        Some((exploration.document.clone(), exploration.promise.name()))
     }
 
-    /// Takes a searcher's answer. If its search was stopped meanwhile, it is dropped.
+    /// Records a searcher's report. If its search was stopped meanwhile, the report is dropped.
     pub fn take(&mut self, report: SearchReport) {
-        let Some(case) = self.under_way() else { return };
+        let Some(exploration) = self.running_search() else {
+            return;
+        };
         let run = report
             .run
             .and_then(|run| Scenario::from_bytes(run.as_bytes()).ok())
             .map(Arc::new);
-        case.is_refused = report.summary.is_none();
-        case.says = match (report.summary, &run) {
-            (Some(summary), Some(run)) => summary.retold(run, case.promise).sentence(),
+        exploration.is_refused = report.summary.is_none();
+        exploration.says = match (report.summary, &run) {
+            (Some(summary), Some(run)) => summary.retold(run, exploration.promise).sentence(),
             (Some(summary), None) => summary.sentence(),
             (None, _) => report.refusal,
         };
-        case.finding = match run {
+        exploration.finding = match run {
             Some(run) => SearchFinding::Broken(run),
             None if report.is_never => SearchFinding::Never,
             None if report.is_over => SearchFinding::Unanswered,
-            None if report.states >= SHORT_STATES && !case.is_long => SearchFinding::CutShort,
+            None if report.states >= SHORT_SEARCH_STATES && !exploration.is_long => {
+                SearchFinding::CutShort
+            }
             None => SearchFinding::Searching,
         };
     }
 
-    fn under_way(&mut self) -> Option<&mut Exploration> {
-        let mut cases = self.cases.iter_mut();
-        cases.find(|case| case.finding == SearchFinding::Searching)
+    fn running_search(&mut self) -> Option<&mut Exploration> {
+        let mut explorations = self.explorations.iter_mut();
+        explorations.find(|exploration| exploration.finding == SearchFinding::Searching)
     }
 }
 
 impl Exploration {
-    /// Whether its search waits or is under way.
+    /// Whether the search is waiting or running.
     pub fn is_open(&self) -> bool {
         matches!(
             self.finding,
@@ -163,9 +178,9 @@ impl Exploration {
     }
 }
 
-/// The same settings, with only the few requests of two clients that are needed to break the promise. With more
+/// A scenario with these settings, and only the few requests of two clients that are needed to break the promise. With more
 /// requests, there would be too many orders to try.
-fn small(scenario: &Scenario, promise: Promise) -> Result<Scenario, String> {
+fn minimal_scenario(scenario: &Scenario, promise: Promise) -> Result<Scenario, String> {
     let needs = promise.search().ok_or("no search for this promise")?;
     let [alice, bob] = needs.clients;
     let is_by_position = matches!(scenario.settings.reads, ReadPolicy::SessionToken { .. })
@@ -180,7 +195,7 @@ fn small(scenario: &Scenario, promise: Promise) -> Result<Scenario, String> {
     with_requests(scenario, [alice, bob])
 }
 
-/// The same settings, with two clients that make these requests.
+/// A scenario with these settings, and two clients that make these requests.
 pub(super) fn with_requests(
     scenario: &Scenario,
     requests: [&[SearchRequest]; 2],
@@ -206,15 +221,15 @@ pub(super) fn with_requests(
     }
     let keys = &scenario.names.keys;
     let key = &keys[0];
-    let spare = if key == "y" { "x" } else { "y" };
-    let other = keys.get(1).map_or(spare, String::as_str);
-    let request = |request: &SearchRequest| match request {
+    let unused_key = if key == "y" { "x" } else { "y" };
+    let second_key = keys.get(1).map_or(unused_key, String::as_str);
+    let to_json = |request: &SearchRequest| match request {
         SearchRequest::Write(value) => json!({ "write": { key: value } }),
-        SearchRequest::WriteOther(value) => json!({ "write": { other: value } }),
-        SearchRequest::ReadBoth => json!({ "read": [key, other] }),
+        SearchRequest::WriteOther(value) => json!({ "write": { second_key: value } }),
+        SearchRequest::ReadBoth => json!({ "read": [key, second_key] }),
         _ => json!({ "read": [key] }),
     };
-    let [alice, bob] = requests.map(|requests| Vec::from_iter(requests.iter().map(request)));
+    let [alice, bob] = requests.map(|requests| Vec::from_iter(requests.iter().map(to_json)));
     let mut clients = vec![
         json!({ "name": "Alice", "does": alice }),
         json!({ "name": "Bob", "does": bob }),
@@ -232,9 +247,9 @@ pub(super) fn with_requests(
         // silent.
         let timeout_ms = if scenario.settings_at(SimTime::ZERO).options.long_timeouts {
             // Other timers would go off too often within a real system's timeout.
-            MANAGER_MS
+            MANAGER_TIMEOUT_MS_MIN
         } else {
-            (scenario.settings.failure_timeout_us / 1000).max(MANAGER_MS)
+            (scenario.settings.failure_timeout_us / 1000).max(MANAGER_TIMEOUT_MS_MIN)
         };
         document["protocol"]["failure_timeout_ms"] = timeout_ms.into();
         document["protocol"]["heartbeat_ms"] = (timeout_ms - 1).into();
@@ -250,20 +265,20 @@ pub struct SearchReport {
     /// Why there can be no search.
     refusal: String,
     is_over: bool,
-    /// Whether it has tried every order, and none breaks the promise.
+    /// Whether the search has tried every order, and none breaks the promise.
     is_never: bool,
-    /// How many states it has found.
+    /// How many states the search has found.
     states: u32,
     /// The text of the shortest scenario that breaks the promise.
     run: Option<String>,
 }
 
-/// Searches in pieces.
+/// The worker's side: runs one search in time slices.
 #[derive(Debug, Default)]
 pub struct Searcher(Option<Search>);
 
 impl Searcher {
-    /// Starts to search in a scenario, or continues if `document` is empty, for about `for_ms`. Returns what is known.
+    /// Starts to search in a scenario, or continues if `document` is empty, for about `budget_ms`. Returns what is known.
     ///
     /// # Errors
     /// If there is no search to continue, or the scenario is refused. The text says why.
@@ -271,7 +286,7 @@ impl Searcher {
         &mut self,
         document: &str,
         promise: &str,
-        for_ms: f64,
+        budget_ms: f64,
         now_ms: &dyn Fn() -> f64,
     ) -> Result<SearchReport, String> {
         if !document.is_empty() {
@@ -292,8 +307,8 @@ impl Searcher {
             }
         }
         let search = self.0.as_mut().ok_or("there is no search to go on with")?;
-        let until = now_ms() + for_ms;
-        while !search.advance(SLICE).is_over && now_ms() < until {}
+        let deadline_ms = now_ms() + budget_ms;
+        while !search.advance(STATES_PER_SLICE).is_over && now_ms() < deadline_ms {}
         let answer = search.answer();
         let run = match &answer {
             Answer::Broken(found) if found.is_confirmed => {
@@ -332,8 +347,8 @@ fn bounds(scenario: &Scenario) -> Bounds {
             ..FaultBounds::default()
         },
         time_us: timers_us,
-        states: STATES,
-        bytes: BYTES,
+        states: STATES_MAX,
+        bytes: MEMORY_BYTES_MAX,
         ..Bounds::default()
     }
 }
@@ -361,8 +376,8 @@ mod tests {
     /// A long search for one promise.
     fn only(scenario: &Scenario, promise: Promise) -> Searches {
         let mut searches = Searches::of(scenario);
-        searches.cases.retain(|case| case.promise == promise);
-        searches.cases[0].is_long = true;
+        searches.explorations.retain(|case| case.promise == promise);
+        searches.explorations[0].is_long = true;
         searches
     }
 
@@ -425,7 +440,7 @@ mod tests {
             searches.next_ask();
             searches.take(SearchReport {
                 is_over,
-                states: SHORT_STATES,
+                states: SHORT_SEARCH_STATES,
                 ..SearchReport::default()
             });
             searches.cases()[0].finding.clone()

@@ -1,11 +1,12 @@
-//! Work that takes many runs and goes on step by step: a search for changes that keep a promise, or an attempt at an
-//! exercise. The core decides what to run next, and what the results mean.
+//! Drives work that takes many runs, one task at a time: a search for fixes, or an attempt at an exercise.
+//!
+//! A fix is a change of settings that keeps a promise. The crate `replication` decides what to run next, and what the results mean.
 
-use playground::Playground;
 use std::mem;
 use std::rc::Rc;
 use std::sync::Arc;
 
+use playground::Playground;
 use replication::fixes::{Attempt, Finding, FixSearch, SEEDS, Sample, Task, TaskResult, Trial};
 use replication::primitives::time::SimTime;
 use replication::run::{self, Run};
@@ -13,15 +14,15 @@ use replication::scenario::Scenario;
 use text::language::sentences;
 use text::{tr, trn};
 
-/// The number of steps in which this module makes a run.
-const STEPS: u64 = 512;
+/// A run on this thread is simulated in this many slices, with a look at the clock after each.
+const SLICES_PER_RUN: u64 = 512;
 
 /// Work that needs the results of runs.
 pub trait Work {
     /// What to run next; `None` at the end.
     fn next_task(&mut self) -> Option<Task>;
-    /// Takes the result of the last task.
-    fn take(&mut self, result: TaskResult);
+    /// Records the result of the last task.
+    fn record(&mut self, result: TaskResult);
 }
 
 impl Work for FixSearch {
@@ -29,7 +30,7 @@ impl Work for FixSearch {
         FixSearch::next_task(self)
     }
 
-    fn take(&mut self, result: TaskResult) {
+    fn record(&mut self, result: TaskResult) {
         FixSearch::take(self, result);
     }
 }
@@ -39,37 +40,37 @@ impl Work for Attempt {
         Attempt::next_task(self)
     }
 
-    fn take(&mut self, result: TaskResult) {
+    fn record(&mut self, result: TaskResult) {
         Attempt::take(self, result);
     }
 }
 
-/// One piece of work. A worker makes its runs, or [`Job::go_on`] makes them here, for a short time on each call.
+/// Work in progress. A worker runs its tasks, or [`Job::go_on`] runs them on this thread, for a short time on each call.
 pub struct Job<W = FixSearch> {
     scenario: Arc<Scenario>,
     seed: u64,
     /// The value from which the playground has made the scenario.
     pub playground: Option<Rc<Playground>>,
     work: W,
-    /// The runs that are being made; `None` once there is nothing left to run.
+    /// The current task. `None` once there is nothing left to run.
     task: Option<Task>,
     progress: WorkProgress,
     /// Whether a worker has given any result yet.
     has_begun: bool,
-    /// The current run, if it is made here.
+    /// The current run, if the task runs on this thread.
     run: Option<Box<dyn Run>>,
-    /// The results so far of the task, if it is made here.
+    /// The results so far, if the task runs on this thread.
     sample: Sample,
 }
 
 /// The state of the work.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum WorkProgress {
-    /// It is in progress.
+    /// The work has tasks left.
     Going,
-    /// It is complete.
+    /// The work is complete.
     Done,
-    /// It failed.
+    /// The work has ended with an error.
     Failed,
 }
 
@@ -114,10 +115,12 @@ impl<W: Work> Job<W> {
         &self.work
     }
 
-    /// The next task; `None` if the work has ended.
+    /// The current task. `None` if the work has ended.
     pub fn task(&self) -> Option<&Task> {
-        let task = self.task.as_ref();
-        task.filter(|_| self.progress == WorkProgress::Going)
+        match self.progress {
+            WorkProgress::Going => self.task.as_ref(),
+            WorkProgress::Done | WorkProgress::Failed => None,
+        }
     }
 
     /// Ends the work, unless it has ended already. The results stay.
@@ -127,28 +130,29 @@ impl<W: Work> Job<W> {
         }
     }
 
-    /// Takes a worker's result for the task. Returns `false` if it is something else.
+    /// Records a worker's result for the current task. Returns `false` if it is not the kind of result that the task asks for.
     pub fn receive(&mut self, result: TaskResult) -> bool {
+        // A task with `seeds == 0` asks for a trial: one run in detail.
         let is_trial = matches!(result, TaskResult::Trial(_));
         let fits = self
             .task()
             .is_some_and(|task| is_trial == (task.seeds == 0));
         if fits {
             self.has_begun = true;
-            self.take(result);
+            self.record(result);
         }
         fits
     }
 
-    /// Makes runs of the task for `for_ms`. Returns whether there is a new result. `now_ms` is the clock.
-    pub fn go_on(&mut self, for_ms: f64, now_ms: &dyn Fn() -> f64) -> bool {
-        let until_ms = now_ms() + for_ms;
-        let mut news = false;
+    /// Works on the tasks for `budget_ms`. Returns whether there is a new result. `now_ms` reads the wall clock.
+    pub fn go_on(&mut self, budget_ms: f64, now_ms: &dyn Fn() -> f64) -> bool {
+        let deadline_ms = now_ms() + budget_ms;
+        let mut has_new_result = false;
         while let Some(task) = self.task()
-            && now_ms() < until_ms
+            && now_ms() < deadline_ms
         {
             let (scenario, seeds) = (Arc::clone(&task.scenario), task.seeds);
-            let step_us = scenario.limits.time.0 / STEPS + 1;
+            let step_us = scenario.limits.time.0 / SLICES_PER_RUN + 1;
             let seed = task.seed + self.sample.len() as u64;
             let run = self.run.take();
             let mut run = run.unwrap_or_else(|| run::open(scenario, seed));
@@ -159,24 +163,24 @@ impl<W: Work> Job<W> {
             }
             run.seek(SimTime(u64::MAX));
             if seeds == 0 {
-                self.take(TaskResult::Trial(Trial::of_run(run.as_ref())));
-                news = true;
+                self.record(TaskResult::Trial(Trial::of_run(run.as_ref())));
+                has_new_result = true;
                 continue;
             }
             self.sample.add(run.as_ref());
             if self.sample.len() == seeds as usize {
                 let sample = mem::take(&mut self.sample);
-                self.take(TaskResult::Sample(sample));
-                news = true;
+                self.record(TaskResult::Sample(sample));
+                has_new_result = true;
             }
         }
-        news
+        has_new_result
     }
 
-    fn take(&mut self, result: TaskResult) {
+    fn record(&mut self, result: TaskResult) {
         // A worker may finish a task that was begun here.
         (self.run, self.sample) = (None, Sample::default());
-        self.work.take(result);
+        self.work.record(result);
         self.task = self.work.next_task();
         if self.task.is_none() {
             self.end(WorkProgress::Done);
@@ -195,24 +199,25 @@ impl Job {
     /// The progress in words.
     pub fn status(&self) -> String {
         let search = &self.work;
+        // Of all `of` single changes, `here` were tried in this run, and `settled` have a final result.
         let (here, settled, of) = (search.tried_here(), search.settled(), search.of());
-        let before = search.before_seeds();
-        let so_far = match here == of {
-            false => tr!("{here} of {of} tried in this run"),
-            true if settled < of => {
-                tr!("Trying each change in many runs: {settled} of {of}")
-            }
-            true => tr!("Trying two changes at once").to_owned(),
+        let baseline = search.before_seeds();
+        let so_far = if here != of {
+            tr!("{here} of {of} tried in this run")
+        } else if settled < of {
+            tr!("Trying each change in many runs: {settled} of {of}")
+        } else {
+            tr!("Trying two changes at once").to_owned()
         };
         match self.progress {
             _ if of == 0 => tr!("Theory offers no other setting for this promise here.").to_owned(),
             WorkProgress::Going => so_far,
             WorkProgress::Failed => tr!("The search failed because of a bug: {so_far}."),
-            WorkProgress::Done if (before.tried as usize) < SEEDS => trn!(
-                before.tried,
+            WorkProgress::Done if (baseline.tried as usize) < SEEDS => trn!(
+                baseline.tried,
                 "This run is large, so only {runs} other runs were tried. That is too few to rule out luck.",
                 "This run is large, so only {runs} other runs were tried. That is too few to rule out luck.",
-                runs = before.tried
+                runs = baseline.tried
             ),
             WorkProgress::Done => {
                 let tried = search.tried().into_iter();
@@ -243,7 +248,7 @@ impl Job {
                     &kept,
                     &tr!(
                         "Without a change, it is broken in {runs}.",
-                        runs = before.share(before.broken)
+                        runs = baseline.share(baseline.broken)
                     ),
                 ])
             }

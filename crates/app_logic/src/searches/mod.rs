@@ -1,4 +1,4 @@
-//! Questions that take many runs: a fix, an exercise, a counterexample, or a run to compare with.
+//! Questions that take many runs or a model checker: finding fixes, grading an exercise, and searching for a counterexample.
 
 pub mod exercise;
 pub mod explore;

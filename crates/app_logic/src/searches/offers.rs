@@ -1,4 +1,4 @@
-//! What a run can be compared with: its other branches, and itself with one change.
+//! Lists the candidates for the second of two runs side by side: the story's other runs, and the open run with one change.
 
 use replication::fixes::{self, Fix, SiblingPile, Trial};
 use replication::promise::Promise;
@@ -8,7 +8,7 @@ use text::tr;
 
 use crate::store::PageState;
 
-/// A group of runs to compare with.
+/// A named group of candidates.
 #[derive(PartialEq)]
 pub struct Offer {
     /// The name of the group.
@@ -17,17 +17,17 @@ pub struct Offer {
     pub rivals: Vec<CompareOffer>,
 }
 
-/// A run to compare with.
+/// A candidate for the second run.
 #[derive(PartialEq)]
 pub enum CompareOffer {
-    /// A branch, and its name.
+    /// Another branch of the undo tree: its ID and its name.
     Branch(u32, String),
-    /// The same run with one change.
+    /// The open run with one change.
     Change(Fix),
 }
 
 impl CompareOffer {
-    /// Its name.
+    /// The name on the page.
     pub fn name(&self) -> &str {
         match self {
             CompareOffer::Branch(_, name) => name,
@@ -37,39 +37,45 @@ impl CompareOffer {
 }
 
 /// Everything that the current run can be compared with.
-pub fn offers(store: &PageState, run: &dyn Run) -> Vec<Offer> {
-    let branches = store
+pub fn offers(state: &PageState, run: &dyn Run) -> Vec<Offer> {
+    let branches = state
         .branches
         .all()
         .iter()
-        .filter(|it| it.id != store.branches.current().id);
+        .filter(|branch| branch.id != state.branches.current().id);
     let mut offers = vec![Offer {
         name: tr!("Runs of this story").to_owned(),
         rivals: branches
             .map(|branch| CompareOffer::Branch(branch.id, branch.name.clone()))
             .collect(),
     }];
-    let mut known: Vec<Scenario> = Vec::new();
-    let mut add = |name: String, changes: Vec<Fix>| {
-        let mut rivals = Vec::new();
+    let mut offered_scenarios: Vec<Scenario> = Vec::new();
+    let mut add_group = |name: String, changes: Vec<Fix>| {
+        let mut candidates = Vec::new();
         for fix in changes {
-            // A change that theory proposes may already be in force.
-            let Ok(changed) = fix.applied_to(&store.scenario) else {
+            // A proposed change may already be in force.
+            let Ok(changed) = fix.applied_to(&state.scenario) else {
                 continue;
             };
-            if known.iter().all(|other| fixes::differs(other, &changed)) {
-                known.push(changed);
-                rivals.push(CompareOffer::Change(fix));
+            if offered_scenarios
+                .iter()
+                .all(|other| fixes::differs(other, &changed))
+            {
+                offered_scenarios.push(changed);
+                candidates.push(CompareOffer::Change(fix));
             }
         }
-        offers.push(Offer { name, rivals });
+        offers.push(Offer {
+            name,
+            rivals: candidates,
+        });
     };
-    for group in fixes::variants(&store.scenario) {
-        add(group.name, group.fixes);
+    for group in fixes::variants(&state.scenario) {
+        add_group(group.name, group.fixes);
     }
-    for promise in broken(run) {
-        let changes = fixes::candidates(&store.scenario, promise);
-        add(
+    for promise in broken_promises(run) {
+        let changes = fixes::candidates(&state.scenario, promise);
+        add_group(
             tr!(
                 "What theory offers for “{promise}”",
                 promise = tr(promise.title())
@@ -77,14 +83,17 @@ pub fn offers(store: &PageState, run: &dyn Run) -> Vec<Offer> {
             changes,
         );
     }
-    let pile = SiblingPile::fix_for(&store.scenario, &Trial::of_run(run));
-    add(tr!("If siblings pile up").to_owned(), Vec::from_iter(pile));
+    let sibling_fix = SiblingPile::fix_for(&state.scenario, &Trial::of_run(run));
+    add_group(
+        tr!("If siblings pile up").to_owned(),
+        Vec::from_iter(sibling_fix),
+    );
     offers.retain(|offer| !offer.rivals.is_empty());
     offers
 }
 
 /// The promises that the run breaks, as far as it is known.
-fn broken(run: &dyn Run) -> Vec<Promise> {
+fn broken_promises(run: &dyn Run) -> Vec<Promise> {
     let is_broken = |promise: &Promise| {
         let mut violations = run.violations().iter();
         violations.any(|violation| violation.promise == *promise)
@@ -142,7 +151,7 @@ mod tests {
         let asked = asked
             .iter()
             .filter(|offer| offer.name.starts_with("What theory"));
-        assert!((1..=broken(run.as_ref()).len()).contains(&asked.count()));
+        assert!((1..=broken_promises(run.as_ref()).len()).contains(&asked.count()));
     }
 
     #[test]

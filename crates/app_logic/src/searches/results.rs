@@ -1,4 +1,6 @@
-//! Answers “Which results are possible?”. A worker lists them in pieces, with a [`Lister`].
+//! Answers “Which results are possible?”: lists every result that the reads can return, and every final state of the replicas.
+//!
+//! A [`Lister`] in a worker runs the model checker in time slices, and reports a [`Listed`] after each.
 
 use std::sync::Arc;
 
@@ -11,19 +13,19 @@ use serde::{Deserialize, Serialize};
 use text::language::name;
 use text::tr;
 
-use super::explore::{BYTES, SLICE, with_requests};
+use super::explore::{MEMORY_BYTES_MAX, STATES_PER_SLICE, with_requests};
 
-/// The most states of one list: a visitor waits for its end.
-const STATES: u32 = 1_000_000;
-/// The most steps of a scenario whose own clients are searched.
-const STEPS: usize = 12;
+/// The most states of one search. The user waits for its end.
+const STATES_MAX: u32 = 1_000_000;
+/// If a scenario's clients have more steps than this, two simple clients are searched instead.
+const CLIENT_STEPS_MAX: usize = 12;
 
-/// What is known so far.
+/// The possible results, as far as they are known.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub struct Listed {
-    /// Whether the lists are complete, in words.
+    /// A sentence that says whether the tables are complete, or why there can be none.
     pub says: String,
-    /// What `says` is made of, unless there can be no list.
+    /// The data for that sentence, so that the page can translate it. `None` if the search was refused.
     summary: Option<Summary>,
     /// Whether the search is over. Until then, there are no tables.
     pub is_over: bool,
@@ -37,25 +39,26 @@ pub struct Listed {
     pub finals: ResultTable,
 }
 
-/// Results, each in a row.
+/// A table with one row for each possible result.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub struct ResultTable {
-    /// For each column: who reads, or nothing, and the key.
+    /// For each column: the reading client (empty for a final value), and the key.
     pub columns: Vec<(String, String)>,
     /// The results.
     pub rows: Vec<ResultRow>,
 }
 
-/// A result.
+/// One possible result.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct ResultRow {
     /// For each column: one chip, or one for each value on which copies differ.
     pub cells: Vec<Vec<Chip>>,
+    /// The scenario of a run with this result, as JSON, and the time from which the run has it.
     document: String,
     at_us: u64,
 }
 
-/// A value.
+/// A value, shown as a coloured chip.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Chip {
     /// The value in words.
@@ -65,7 +68,7 @@ pub struct Chip {
 }
 
 impl Listed {
-    /// Whether `says` tells why there can be no list. That is English in every language.
+    /// Whether the search was refused. The reason is then English in every language.
     pub fn is_refused(&self) -> bool {
         self.summary.is_none()
     }
@@ -80,23 +83,36 @@ impl Listed {
                 (*who, *key) = (name(who).to_owned(), name(key).to_owned());
             }
             for chip in rows.iter_mut().flat_map(|row| &mut row.cells).flatten() {
-                chip.text = shown(&chip.text, names);
+                chip.text = translate_chip(&chip.text, names);
             }
         }
     }
 }
 
-/// The English text of a chip as it is shown: a value, siblings, a set, or a word such as "(refused)".
-fn shown(text: &str, names: &Names) -> String {
-    let each = |parts: &str, between| {
-        Vec::from_iter(parts.split(between).map(|it| shown(it, names))).join(between)
+/// Translates the English text of a chip: a value, siblings, a set, or a word such as "(refused)".
+fn translate_chip(text: &str, names: &Names) -> String {
+    let translate_parts = |parts: &str, separator| {
+        Vec::from_iter(
+            parts
+                .split(separator)
+                .map(|part| translate_chip(part, names)),
+        )
+        .join(separator)
     };
-    if names.texts.iter().chain(&names.items).any(|it| it == text) {
+    if names
+        .texts
+        .iter()
+        .chain(&names.items)
+        .any(|known| known == text)
+    {
         name(text).to_owned()
     } else if text.contains(" | ") {
-        each(text, " | ")
-    } else if let Some(items) = text.strip_prefix('{').and_then(|it| it.strip_suffix('}')) {
-        format!("{{{}}}", each(items, ", "))
+        translate_parts(text, " | ")
+    } else if let Some(items) = text
+        .strip_prefix('{')
+        .and_then(|rest| rest.strip_suffix('}'))
+    {
+        format!("{{{}}}", translate_parts(items, ", "))
     } else {
         tr(text).to_owned()
     }
@@ -110,7 +126,7 @@ impl ResultRow {
     }
 }
 
-/// Lists results in pieces.
+/// The worker's side: runs one search in time slices.
 #[derive(Debug, Default)]
 pub struct Lister(Option<Listing>);
 
@@ -122,25 +138,25 @@ struct Listing {
 }
 
 impl Lister {
-    /// Starts to list the results of a scenario, or continues if `document` is empty, for about `for_ms`.
+    /// Starts to list the results of a scenario, or continues if `document` is empty, for about `budget_ms`.
     ///
     /// # Errors
     /// If there is no list to continue, or the scenario is refused. The text says why.
     pub fn go_on(
         &mut self,
         document: &str,
-        for_ms: f64,
+        budget_ms: f64,
         now_ms: &dyn Fn() -> f64,
     ) -> Result<Listed, String> {
         if !document.is_empty() {
             self.0 = None;
             let scenario = Scenario::from_bytes(document.as_bytes());
-            match Listing::of(scenario.map_err(|error| error.to_string())?) {
+            match Listing::new(scenario.map_err(|error| error.to_string())?) {
                 Ok(listing) => self.0 = Some(listing),
                 // If a scenario can't be searched, that is an answer too.
-                Err(says) => {
+                Err(refusal) => {
                     return Ok(Listed {
-                        says,
+                        says: refusal,
                         is_over: true,
                         ..Listed::default()
                     });
@@ -148,20 +164,20 @@ impl Lister {
             }
         }
         let listing = self.0.as_mut().ok_or("there is no list to go on with")?;
-        let until = now_ms() + for_ms;
-        while !listing.outcomes.advance(SLICE).is_over && now_ms() < until {}
-        Ok(listing.known())
+        let deadline_ms = now_ms() + budget_ms;
+        while !listing.outcomes.advance(STATES_PER_SLICE).is_over && now_ms() < deadline_ms {}
+        Ok(listing.results_so_far())
     }
 }
 
 impl Listing {
-    /// Takes the scenario's own clients if a search can follow them.
-    fn of(scenario: Scenario) -> Result<Self, String> {
+    /// Starts a search with the scenario's own clients if they have few enough steps, and otherwise with two simple ones.
+    fn new(scenario: Scenario) -> Result<Self, String> {
         let begin = |scenario: Scenario, has_stand_ins| {
             let bounds = Bounds {
                 seed: scenario.seed,
-                states: STATES,
-                bytes: BYTES,
+                states: STATES_MAX,
+                bytes: MEMORY_BYTES_MAX,
                 ..Bounds::default()
             };
             let outcomes = OutcomeSearch::new(&scenario, bounds).map_err(|why| why.to_string())?;
@@ -173,23 +189,20 @@ impl Listing {
         };
         let steps = scenario.clients.iter().map(|client| match &client.does {
             Does::Steps(steps) => steps.len(),
-            Does::Random { .. } => STEPS + 1,
+            Does::Random { .. } => CLIENT_STEPS_MAX + 1,
         });
-        let own = (1..=STEPS)
-            .contains(&steps.sum())
-            .then(|| begin(scenario.clone(), false));
-        own.and_then(Result::ok).map_or_else(
-            || {
-                begin(
-                    with_requests(&scenario, [&[Write(1)], &[Read, Read]])?,
-                    true,
-                )
-            },
-            Ok,
+        if (1..=CLIENT_STEPS_MAX).contains(&steps.sum())
+            && let Ok(listing) = begin(scenario.clone(), false)
+        {
+            return Ok(listing);
+        }
+        begin(
+            with_requests(&scenario, [&[Write(1)], &[Read, Read]])?,
+            true,
         )
     }
 
-    fn known(&self) -> Listed {
+    fn results_so_far(&self) -> Listed {
         let (outcomes, names) = (&self.outcomes, &self.scenario.names);
         let mut listed = Listed {
             says: outcomes.sentence(),
@@ -200,48 +213,55 @@ impl Listing {
             ..Listed::default()
         };
         if listed.is_over {
-            let mut values = Vec::new();
-            listed.reads = table(outcomes.reads(), &mut values, |it: &ReadResult| {
-                (
-                    (names.client(it.op.client), names.key(it.key)),
-                    vec![it.text(names)],
-                )
-            });
-            listed.finals = table(outcomes.finals(), &mut values, |it: &FinalValue| {
-                (("", names.key(it.key)), it.texts(names))
-            });
+            let mut coloured_values = Vec::new();
+            listed.reads = table(
+                outcomes.reads(),
+                &mut coloured_values,
+                |read: &ReadResult| {
+                    (
+                        (names.client(read.op.client), names.key(read.key)),
+                        vec![read.text(names)],
+                    )
+                },
+            );
+            listed.finals = table(
+                outcomes.finals(),
+                &mut coloured_values,
+                |value: &FinalValue| (("", names.key(value.key)), value.texts(names)),
+            );
         }
         listed
     }
 }
 
-/// `values` has those that have a colour. `cell` gives the column and the values of a part of a result.
+/// Builds a table. `cell` returns the column and the values for one part of a result. A value's colour is its index in
+/// `coloured_values`, to which new values are added.
 fn table<'a, T>(
     results: &[Possible<T>],
-    values: &mut Vec<String>,
+    coloured_values: &mut Vec<String>,
     cell: impl Fn(&T) -> ((&'a str, &'a str), Vec<String>),
 ) -> ResultTable {
     let mut chip = |text: String| {
-        let place = values.iter().position(|known| *known == text);
-        let place = place.unwrap_or_else(|| {
-            values.push(text.clone());
-            values.len() - 1
+        let index = coloured_values.iter().position(|other| *other == text);
+        let index = index.unwrap_or_else(|| {
+            coloured_values.push(text.clone());
+            coloured_values.len() - 1
         });
-        let colour = (place as u32 % Hue::COUNT) as u8;
+        let colour = (index as u32 % Hue::COUNT) as u8;
         Chip { text, colour }
     };
-    let rows = results.iter().map(|it| ResultRow {
-        cells: (it.result.iter())
+    let rows = results.iter().map(|possible| ResultRow {
+        cells: (possible.result.iter())
             .map(|part| cell(part).1.into_iter().map(&mut chip).collect())
             .collect(),
-        document: it.run.scenario.document.to_string(),
-        at_us: it.run.at.0,
+        document: possible.run.scenario.document.to_string(),
+        at_us: possible.run.at.0,
     });
     let rows = rows.collect();
     let columns = results
         .iter()
         .take(1)
-        .flat_map(|it| &it.result)
+        .flat_map(|possible| &possible.result)
         .map(|part| cell(part).0);
     let columns = columns
         .map(|(who, key)| (who.to_owned(), key.to_owned()))

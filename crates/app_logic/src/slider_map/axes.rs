@@ -1,20 +1,23 @@
-//! The two sliders of a map, and the scenario at each of their positions.
+//! The two axes of the heat map, and the scenario for each of its cells.
+//!
+//! The rows are values of W, the number of copies that a write waits for. The columns are values of R, the number that a read asks,
+//! or of the replication lag if there is a leader.
 
 use playground::{Mode, Parameter, Playground, Setup};
 use replication::fixes::Locks;
 use replication::primitives::delay::Delay;
 use replication::scenario::fields::{self, Field};
 use replication::scenario::{ProtocolKind, Scenario};
-use serde_json::json;
+use serde_json::{Value as Json, json};
 use text::tr;
 
 use crate::edit::story::without_narration;
 use crate::survey::has_same_runs;
 
-/// The lags of the columns, in milliseconds. The lag that the visitor has takes the place of the nearest one.
+/// The lags of the columns, in milliseconds. The lag that the user has takes the place of the nearest one.
 const LAGS_MS: [u32; 5] = [5, 20, 80, 320, 1000];
 
-/// W from the top down, and R or the lag from left to right. If a slider is locked or has no meaning, it has one value.
+/// W from the top down, and R or the lag from left to right. An axis whose slider is locked or has no meaning has one value.
 #[derive(Debug)]
 pub struct MapAxes {
     /// The scenario from which the sliders move.
@@ -23,43 +26,43 @@ pub struct MapAxes {
     pub rows: Vec<u32>,
     /// The slider of the columns.
     pub across: Parameter,
-    /// Its value in each column.
+    /// The value of each column.
     pub columns: Vec<u32>,
 }
 
 impl MapAxes {
-    pub(super) fn of(scenario: &Scenario) -> Self {
+    pub(super) fn new(scenario: &Scenario) -> Self {
         let locks = Locks::of(scenario);
-        let is_open = |field: &Field| {
-            let place = [field.pointer.to_owned()];
-            locks.as_ref().is_none_or(|locks| !locks.forbid(&place))
+        let is_unlocked = |setting: &Field| {
+            let pointers = [setting.pointer.to_owned()];
+            locks.as_ref().is_none_or(|locks| !locks.forbid(&pointers))
         };
-        let (w, value) = position(scenario);
-        let value = value.round() as u32;
+        let (w, column_value) = slider_values(scenario);
+        let column_value = column_value.round() as u32;
         let copies = 1..=u32::from(scenario.structure.copies);
-        let (across, moves_w, columns) = if is_leaderless(scenario) {
-            let all = is_open(&fields::R).then(|| copies.clone().collect());
-            (Parameter::Read, is_open(&fields::W), all)
+        let (column_slider, varies_w, columns) = if is_leaderless(scenario) {
+            let column_values = is_unlocked(&fields::R).then(|| copies.clone().collect());
+            (Parameter::Read, is_unlocked(&fields::W), column_values)
         } else {
             let mut lags_ms = LAGS_MS.to_vec();
-            lags_ms[nearest(&LAGS_MS, value.into())] = value;
-            let all = is_open(&fields::REPLICATION_LAG_MS).then_some(lags_ms);
-            let moves_w = has_w(scenario) && is_open(&fields::ACK_MODE);
-            (Parameter::Lag, moves_w, all)
+            lags_ms[nearest_index(&LAGS_MS, column_value.into())] = column_value;
+            let column_values = is_unlocked(&fields::REPLICATION_LAG_MS).then_some(lags_ms);
+            let varies_w = has_w(scenario) && is_unlocked(&fields::ACK_MODE);
+            (Parameter::Lag, varies_w, column_values)
         };
         MapAxes {
-            base: without_story(scenario),
-            rows: if moves_w {
+            base: unnarrated(scenario),
+            rows: if varies_w {
                 copies.rev().collect()
             } else {
                 vec![w]
             },
-            across,
-            columns: columns.unwrap_or_else(|| vec![value]),
+            across: column_slider,
+            columns: columns.unwrap_or_else(|| vec![column_value]),
         }
     }
 
-    /// Whether W means anything. In a chain and with many leaders, it does not.
+    /// Whether W means anything. In a chain and with several leaders, it does not.
     pub fn has_w(&self) -> bool {
         has_w(&self.base)
     }
@@ -70,15 +73,15 @@ impl MapAxes {
         has_modes.then(|| mode_at(&self.base, w))
     }
 
-    /// W and the value of the column, for a field. Fields are counted row by row.
-    fn values(&self, field: usize) -> (u32, u32) {
+    /// W and the value of the column, for a cell. Cells are counted row by row.
+    fn values(&self, cell: usize) -> (u32, u32) {
         let width = self.columns.len();
-        (self.rows[field / width], self.columns[field % width])
+        (self.rows[cell / width], self.columns[cell % width])
     }
 
-    /// The position of a field: "W 2, R 1".
-    pub fn name(&self, field: usize) -> String {
-        let (w, value) = self.values(field);
+    /// The position of a cell: "W 2, R 1".
+    pub fn name(&self, cell: usize) -> String {
+        let (w, value) = self.values(cell);
         match (self.across, self.mode(w)) {
             (Parameter::Read, _) => format!("W {w}, R {value}"),
             (_, Some(mode)) => tr!("W {w} ({mode}), lag {value} ms", mode = mode.name()),
@@ -86,40 +89,42 @@ impl MapAxes {
         }
     }
 
-    /// The scenario of a field. `None` if its settings are refused or locked.
-    pub fn scenario(&self, field: usize) -> Option<Scenario> {
-        let moved = self.moved(&self.base, field)?;
+    /// The scenario of a cell. `None` if its settings are refused or locked.
+    pub fn scenario(&self, cell: usize) -> Option<Scenario> {
+        let moved = self.with_cell_values(&self.base, cell)?;
         let locked = Locks::of(&self.base).map(|locks| locks.changed(&self.base, &moved));
         locked
-            .is_none_or(|places| places.is_empty())
+            .is_none_or(|changed| changed.is_empty())
             .then_some(moved)
     }
 
-    /// The field that is nearest to a scenario, and whether the scenario is exactly there.
-    pub(super) fn field_of(&self, scenario: &Scenario) -> (usize, bool) {
-        let (w, value) = position(scenario);
+    /// The cell that is nearest to a scenario, and whether the scenario is exactly there.
+    pub(super) fn nearest_cell(&self, scenario: &Scenario) -> (usize, bool) {
+        let (w, value) = slider_values(scenario);
         let row = self.rows.iter().position(|row| *row == w).unwrap_or(0);
-        let column = nearest(&self.columns, value);
+        let column = nearest_index(&self.columns, value);
         let is_exact = self.columns.len() == 1 || f64::from(self.columns[column]) == value;
         (row * self.columns.len() + column, is_exact)
     }
 
-    /// Whether a scenario differs from the fields only by the two sliders.
-    pub(super) fn holds(&self, scenario: &Scenario) -> bool {
+    /// Whether a scenario differs from the cells only by the two sliders.
+    pub(super) fn covers(&self, scenario: &Scenario) -> bool {
         // In the playground, a move of R would make any round leaderless.
         if scenario.structure.kind != self.base.structure.kind {
             return false;
         }
-        let (field, _) = self.field_of(scenario);
-        let scenario = without_story(scenario);
-        let both = self.moved(&scenario, field).zip(self.scenario(field));
+        let (cell, _) = self.nearest_cell(scenario);
+        let scenario = unnarrated(scenario);
+        let both = self
+            .with_cell_values(&scenario, cell)
+            .zip(self.scenario(cell));
         has_same_runs(&scenario, &self.base)
-            || self.values(field).0 == position(&scenario).0
-                && both.is_some_and(|(moved, own)| has_same_runs(&moved, &own))
+            || self.values(cell).0 == slider_values(&scenario).0
+                && both.is_some_and(|(moved, cell_scenario)| has_same_runs(&moved, &cell_scenario))
     }
 
-    fn moved(&self, from: &Scenario, field: usize) -> Option<Scenario> {
-        let (w, value) = self.values(field);
+    fn with_cell_values(&self, from: &Scenario, cell: usize) -> Option<Scenario> {
+        let (w, value) = self.values(cell);
         if let Some(playground) = Playground::of_document(from, from.seed) {
             let setup = if has_w(from) {
                 playground.setup.with_slider(Parameter::Write, w)
@@ -145,7 +150,7 @@ impl MapAxes {
         }
         if self.rows.len() > 1 && is_leaderless(from) {
             changes.push((fields::W.pointer, json!(w)));
-        } else if w != position(from).0 {
+        } else if w != slider_values(from).0 {
             let mode = match mode_at(from, w) {
                 Mode::Async => "async",
                 Mode::Sync => "sync",
@@ -159,41 +164,32 @@ impl MapAxes {
     }
 }
 
-/// W, and R or else the lag.
-fn position(scenario: &Scenario) -> (u32, f64) {
+/// A scenario's values on the two axes: W, and R or else the lag in milliseconds.
+fn slider_values(scenario: &Scenario) -> (u32, f64) {
     let setup = Setup::of(scenario);
-    let written = scenario
+    if is_leaderless(scenario) {
+        // Quorums by region leave W unused, but the map is about the slider.
+        return (scenario.settings.w.into(), setup.r.into());
+    }
+    let configured_lag = scenario
         .document
         .pointer(fields::REPLICATION_LAG_MS.pointer);
-    let value = match (
-        written.and_then(|it| it.as_f64()),
-        &scenario.settings.network.replication,
-    ) {
-        _ if is_leaderless(scenario) => setup.r.into(),
-        (Some(lag_ms), _)
-        | (
-            None,
-            &Delay::LogNormal {
-                median_ms: lag_ms, ..
-            },
-        ) => lag_ms,
+    let default_lag_ms = match scenario.settings.network.replication {
+        Delay::LogNormal { median_ms, .. } => median_ms,
         _ => 0.0,
     };
-    // Quorums by region leave W unused, but the map is about the slider.
     (
-        if is_leaderless(scenario) {
-            scenario.settings.w.into()
-        } else {
-            setup.w
-        },
-        value,
+        setup.w,
+        configured_lag
+            .and_then(Json::as_f64)
+            .unwrap_or(default_lag_ms),
     )
 }
 
-/// The place of the value that differs by the smallest factor.
-fn nearest(values: &[u32], to: f64) -> usize {
-    let factor = |place: &usize| {
-        let ratio = (f64::from(values[*place]) + 1.0) / (to + 1.0);
+/// The index of the value that differs from `target` by the smallest factor.
+fn nearest_index(values: &[u32], target: f64) -> usize {
+    let factor = |index: &usize| {
+        let ratio = (f64::from(values[*index]) + 1.0) / (target + 1.0);
         // The bits of positive floats sort like their values.
         ratio.max(1.0 / ratio).to_bits()
     };
@@ -204,7 +200,7 @@ fn mode_at(scenario: &Scenario, w: u32) -> Mode {
     Setup::of(scenario).with_slider(Parameter::Write, w).mode
 }
 
-fn without_story(scenario: &Scenario) -> Scenario {
+fn unnarrated(scenario: &Scenario) -> Scenario {
     without_narration(scenario).unwrap_or_else(|_| scenario.clone())
 }
 

@@ -1,38 +1,38 @@
-//! What a field of the map says about a promise.
+//! What one cell of the heat map says about a promise, and how that is written.
 
 use text::{tr, trn};
 
-/// What the runs of a field have found. As in a survey, only the runs that test the promise count.
+/// What the runs of a cell have found. As in a survey, only the runs that test the promise count.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum FieldFinding {
     /// There are no runs yet.
     Waiting,
-    /// In an exercise, the visitor has not tried these settings.
+    /// In an exercise, the user has not tried these settings.
     Hidden,
     /// The scenario refuses these settings.
     Refused,
     /// No run has tested the promise.
     Untested,
-    /// No run has broken it, but the real system can.
+    /// No run has broken the promise, but the real system can.
     Unsure,
-    /// No run has broken it.
+    /// No run has broken the promise.
     Kept {
-        /// How many have tested it.
+        /// How many runs have tested it.
         runs: u64,
     },
-    /// Some runs have broken it.
+    /// Some runs have broken the promise.
     Broken {
-        /// How many.
+        /// How many runs have broken it.
         hits: u64,
-        /// How many have tested it.
+        /// How many runs have tested it.
         runs: u64,
-        /// The seed of the first one.
+        /// The seed of the first run that has broken it.
         seed: u64,
     },
 }
 
 impl FieldFinding {
-    /// A sign, or the share in percent. Only all runs make 100, and a single one is more than 0.
+    /// A symbol, or the share of broken runs, rounded to percent. Only all runs make 100, and a single one is more than 0.
     pub fn sign(self) -> String {
         match self {
             Self::Waiting => String::new(),
@@ -47,7 +47,7 @@ impl FieldFinding {
         }
     }
 
-    /// The same in full.
+    /// The finding as a phrase.
     pub fn words(self) -> String {
         match self {
             Self::Waiting => tr!("no runs yet").to_owned(),
@@ -73,9 +73,9 @@ impl FieldFinding {
         }
     }
 
-    /// What the signs of a map mean, in one line. A tick claims no more runs than the field with the fewest has.
-    pub fn legend(all: &[FieldFinding]) -> String {
-        let kept = all.iter().filter_map(|it| match it {
+    /// What the symbols of a map mean, in one line. A tick claims no more runs than the cell with the fewest has.
+    pub fn legend(findings: &[FieldFinding]) -> String {
+        let kept = findings.iter().filter_map(|finding| match finding {
             Self::Kept { runs } => Some(*runs),
             _ => None,
         });
@@ -86,11 +86,11 @@ impl FieldFinding {
                 "✓ means none of {runs} runs"
             )
         });
-        let is_untested = all
+        let is_untested = findings
             .iter()
-            .any(|it| matches!(it, Self::Untested | Self::Refused));
+            .any(|finding| matches!(finding, Self::Untested | Self::Refused));
         let untested = is_untested.then(|| tr!("– Not tested").to_owned());
-        let unsure = all
+        let unsure = findings
             .contains(&Self::Unsure)
             .then(|| format!("? {}", Self::Unsure.words()));
         Vec::from_iter([kept, unsure, untested].into_iter().flatten()).join(" · ")

@@ -1,7 +1,7 @@
-//! A map of two sliders: for each of their positions, how many runs break each promise.
+//! The heat map in the panel tab "How often": for each position of two sliders, how many runs break each promise.
 //!
-//! Like a lab, the map makes no runs itself: the caller asks for a [`SeedBatch`] and brings its survey. A field has one
-//! batch at a time. So its numbers are always those of `replicascope survey --seeds 0..N`.
+//! The map makes no runs itself: the caller asks for a [`SeedBatch`], has a worker run it, and passes the [`Survey`] back. A cell
+//! has one batch at a time, so its numbers are always those of `replicascope survey --seeds 0..N`.
 
 mod axes;
 mod finding;
@@ -18,38 +18,39 @@ use crate::survey::SeedBatch;
 pub use axes::MapAxes;
 pub use finding::FieldFinding;
 
-/// The runs of a finished field: as many as the command makes by default.
-const RUNS: u64 = 1_000;
-/// The runs that all fields get before any gets more.
+/// The runs of a finished cell: as many as `replicascope survey` makes by default.
+const RUNS_PER_CELL: u64 = 1_000;
+/// The runs that all cells get before any gets more.
 const FIRST_RUNS: u64 = 10;
 /// How long a batch may take. If a slider begins to move, the workers are idle after this time.
 const BATCH_MS: f64 = 60.0;
 
-/// The fields, and where the visitor is among them.
+/// The cells, and which of them has the user's settings.
 #[derive(Debug)]
 pub struct SliderMap {
-    /// Its rows and columns.
+    /// The rows and columns.
     pub axes: MapAxes,
-    /// The field that is nearest to the visitor's settings. Fields are counted row by row.
+    /// The index of the cell that is nearest to the user's settings. Cells are counted row by row.
     pub here: usize,
-    /// Whether the visitor is exactly there. The lag may be between two columns.
+    /// Whether the user's settings are exactly those of that cell. The lag may be between two columns.
     pub is_exact: bool,
-    fields: Vec<MapField>,
-    /// The number of the first field in a batch. No earlier map has used it.
-    first_id: u32,
+    cells: Vec<MapCell>,
+    /// The ID by which a batch refers to the first cell. No earlier map has used it.
+    first_cell_id: u32,
     /// How long a run took in the quickest batch. Other batches may have waited for something.
     run_ms: Option<f64>,
 }
 
 #[derive(Clone, Debug, Default)]
-struct MapField {
-    /// The whole map would solve an exercise. So there, a field gets runs only once the visitor has gone to it.
+struct MapCell {
+    /// The whole map would solve an exercise. So there, a cell gets runs only once the user has gone to it.
     is_hidden: bool,
     is_refused: bool,
-    /// Whether a batch is on its way.
+    /// Whether a worker is running a batch for this cell.
     is_busy: bool,
-    /// Its scenario, from the first batch on.
+    /// The cell's scenario as JSON, from the first batch on.
     document: Option<String>,
+    /// The promises that the real system can break in a way that the model leaves out.
     beyond_the_model: Vec<Promise>,
     runs: u64,
     promises: Vec<PromiseStats>,
@@ -58,129 +59,136 @@ struct MapField {
 impl SliderMap {
     /// A map around these settings, without runs.
     pub fn of(scenario: &Scenario) -> Self {
-        let axes = MapAxes::of(scenario);
-        let field = MapField {
+        let axes = MapAxes::new(scenario);
+        let cell = MapCell {
             is_hidden: scenario.goal.is_some(),
-            ..MapField::default()
+            ..MapCell::default()
         };
         let mut map = SliderMap {
-            fields: vec![field; axes.rows.len() * axes.columns.len()],
+            cells: vec![cell; axes.rows.len() * axes.columns.len()],
             axes,
             here: 0,
             is_exact: false,
-            first_id: 0,
+            first_cell_id: 0,
             run_ms: None,
         };
         map.go_to(scenario);
         map
     }
 
-    /// Follows the visitor. If only the seed or the map's own sliders have changed, all runs stay.
+    /// Moves to the user's new settings. If only the seed or the map's own sliders have changed, all results stay.
     pub fn follow(&mut self, scenario: &Scenario) {
-        if self.axes.holds(scenario) {
+        if self.axes.covers(scenario) {
             return self.go_to(scenario);
         }
         *self = SliderMap {
-            first_id: self.first_id + self.fields.len() as u32,
+            first_cell_id: self.first_cell_id + self.cells.len() as u32,
             ..SliderMap::of(scenario)
         };
     }
 
     fn go_to(&mut self, scenario: &Scenario) {
-        (self.here, self.is_exact) = self.axes.field_of(scenario);
-        self.fields[self.here].is_hidden = false;
+        (self.here, self.is_exact) = self.axes.nearest_cell(scenario);
+        self.cells[self.here].is_hidden = false;
     }
 
-    /// What each field says about a promise.
+    /// What each cell says about a promise.
     pub fn findings(&self, promise: Promise) -> Vec<FieldFinding> {
-        self.fields.iter().map(|it| it.finding(promise)).collect()
+        self.cells
+            .iter()
+            .map(|cell| cell.finding(promise))
+            .collect()
     }
 
-    /// What the runs of exactly the visitor's settings say about a promise.
+    /// What the runs of exactly the user's settings say about a promise.
     pub fn finding_here(&self, promise: Promise) -> Option<FieldFinding> {
         self.is_exact
-            .then(|| self.fields[self.here].finding(promise))
+            .then(|| self.cells[self.here].finding(promise))
     }
 
     /// The number of runs so far, and the number that there will be.
     pub fn progress(&self) -> (u64, u64) {
-        let fields = self.fields.iter().filter(|field| field.gets_runs());
-        fields.fold((0, 0), |(made, of), field| (made + field.runs, of + RUNS))
+        let cells = self.cells.iter().filter(|cell| cell.needs_runs());
+        cells.fold((0, 0), |(done, total), cell| {
+            (done + cell.runs, total + RUNS_PER_CELL)
+        })
     }
 
-    /// The next batch, for the field that has the fewest runs so far.
+    /// The next batch, for the cell that has the fewest runs so far.
     pub fn next_batch(&mut self) -> Option<SeedBatch> {
         loop {
-            let fields = self.fields.iter_mut().enumerate();
-            let open = fields.filter(|(_, it)| it.gets_runs() && !it.is_busy && it.runs < RUNS);
-            let (place, field) = open.min_by_key(|(place, it)| (it.runs, *place != self.here))?;
-            if field.document.is_none()
-                && let Some(scenario) = self.axes.scenario(place)
+            let cells = self.cells.iter_mut().enumerate();
+            let waiting = cells.filter(|(_, cell)| {
+                cell.needs_runs() && !cell.is_busy && cell.runs < RUNS_PER_CELL
+            });
+            let (index, cell) =
+                waiting.min_by_key(|(index, cell)| (cell.runs, *index != self.here))?;
+            if cell.document.is_none()
+                && let Some(scenario) = self.axes.scenario(index)
             {
-                field.document = Some(scenario.document.to_string());
-                field.beyond_the_model = beyond_the_model(&scenario);
+                cell.document = Some(scenario.document.to_string());
+                cell.beyond_the_model = beyond_the_model(&scenario);
             }
-            let Some(document) = field.document.clone() else {
-                field.is_refused = true;
+            let Some(document) = cell.document.clone() else {
+                cell.is_refused = true;
                 continue;
             };
             // The very first batch has a single run, and shows how long a run takes.
-            let fit = self.run_ms.map_or(1.0, |ms| BATCH_MS / ms.max(0.001)) as u64;
-            let runs = fit.clamp(1, (field.runs * 3).max(FIRST_RUNS));
-            field.is_busy = true;
+            let runs_in_budget = self.run_ms.map_or(1.0, |ms| BATCH_MS / ms.max(0.001)) as u64;
+            // The batches of a cell grow with its runs so far.
+            let runs = runs_in_budget.clamp(1, (cell.runs * 3).max(FIRST_RUNS));
+            cell.is_busy = true;
             return Some(SeedBatch {
-                line: self.first_id + place as u32,
+                line: self.first_cell_id + index as u32,
                 document,
-                seeds: field.runs..RUNS.min(field.runs + runs),
+                seeds: cell.runs..RUNS_PER_CELL.min(cell.runs + runs),
             });
         }
     }
 
-    /// Takes back a batch that will not be run.
+    /// Cancels a batch that will not be run, so that its seeds are handed out again.
     pub fn give_back(&mut self, batch: &SeedBatch) {
-        if let Some(field) = self.field_for(batch) {
-            field.is_busy = false;
+        if let Some(cell) = self.cell_for(batch) {
+            cell.is_busy = false;
         }
     }
 
-    /// Takes the survey of a batch, which took `took_ms`. If it was for an earlier map, it is dropped.
-    pub fn take(&mut self, batch: &SeedBatch, given: &Survey, took_ms: f64) {
-        let Some(field) = self.field_for(batch) else {
+    /// Records the survey of a batch, which took `took_ms`. If it was for an earlier map, it is dropped.
+    pub fn take(&mut self, batch: &SeedBatch, survey: &Survey, took_ms: f64) {
+        let Some(cell) = self.cell_for(batch) else {
             return;
         };
-        (field.is_busy, field.runs) = (false, batch.seeds.end);
-        for (stats, more) in field.promises.iter_mut().zip(&given.promises) {
-            stats.runs.merge(&more.runs);
+        (cell.is_busy, cell.runs) = (false, batch.seeds.end);
+        for (stats, new_stats) in cell.promises.iter_mut().zip(&survey.promises) {
+            stats.runs.merge(&new_stats.runs);
         }
-        if field.promises.is_empty() {
-            field.promises.clone_from(&given.promises);
+        if cell.promises.is_empty() {
+            cell.promises.clone_from(&survey.promises);
         }
         let run_ms = took_ms / (batch.seeds.end - batch.seeds.start) as f64;
         self.run_ms = Some(self.run_ms.map_or(run_ms, |known_ms| known_ms.min(run_ms)));
     }
 
-    fn field_for(&mut self, batch: &SeedBatch) -> Option<&mut MapField> {
-        self.fields
-            .get_mut(batch.line.checked_sub(self.first_id)? as usize)
+    fn cell_for(&mut self, batch: &SeedBatch) -> Option<&mut MapCell> {
+        self.cells
+            .get_mut(batch.line.checked_sub(self.first_cell_id)? as usize)
     }
 }
 
-impl MapField {
-    fn gets_runs(&self) -> bool {
+impl MapCell {
+    fn needs_runs(&self) -> bool {
         !self.is_hidden && !self.is_refused
     }
 
     fn finding(&self, promise: Promise) -> FieldFinding {
         let stats = self.promises.iter().find(|stats| stats.promise == promise);
         let Some(PromiseStats { runs: share, .. }) = stats else {
-            return match self {
-                MapField {
-                    is_hidden: true, ..
-                } => FieldFinding::Hidden,
-                MapField {
-                    is_refused: true, ..
-                } => FieldFinding::Refused,
-                _ => FieldFinding::Waiting,
+            return if self.is_hidden {
+                FieldFinding::Hidden
+            } else if self.is_refused {
+                FieldFinding::Refused
+            } else {
+                FieldFinding::Waiting
             };
         };
         match (share.tests, share.seeds.seeds().first()) {

@@ -60,7 +60,7 @@ fn all_fields_get_a_few_runs_before_any_gets_many() {
     let mut map = SliderMap::of(&opening());
     work(&mut map, 15);
     assert!(!map.findings(PROMISE).contains(&FieldFinding::Waiting));
-    assert_eq!(map.progress(), (1 + 14 * FIRST_RUNS, 15 * RUNS));
+    assert_eq!(map.progress(), (1 + 14 * FIRST_RUNS, 15 * RUNS_PER_CELL));
 }
 
 #[test]
@@ -127,13 +127,13 @@ fn everywhere_the_visitor_starts_on_a_field_and_arrives_at_the_one_that_they_tap
             map.is_exact && map.axes.scenario(map.here).is_some(),
             "{name}"
         );
-        for field in 0..map.fields.len() {
+        for field in 0..map.cells.len() {
             let Some(there) = map.axes.scenario(field) else {
                 continue;
             };
             map.follow(&there);
             assert_eq!(
-                (map.first_id, map.here, map.is_exact),
+                (map.first_cell_id, map.here, map.is_exact),
                 (0, field, true),
                 "{name}"
             );
@@ -151,7 +151,7 @@ fn an_exercise_shows_only_what_the_visitor_has_tried() {
     work(&mut map, 3);
     assert_eq!(hidden(&map), 8);
     map.follow(&map.axes.scenario(0).unwrap());
-    assert_eq!((hidden(&map), map.progress().1), (7, 2 * RUNS));
+    assert_eq!((hidden(&map), map.progress().1), (7, 2 * RUNS_PER_CELL));
 }
 
 #[test]
@@ -160,7 +160,7 @@ fn no_field_changes_what_an_exercise_has_locked() {
         let open = shipped::one(&format!("exercise-{name}"));
         let exercise = open.with("/goal/locked", true.into()).unwrap();
         let (map, locks) = (SliderMap::of(&exercise), Locks::of(&exercise).unwrap());
-        assert_eq!(map.fields.len(), fields, "{name}");
+        assert_eq!(map.cells.len(), fields, "{name}");
         for field in 0..fields {
             let changed = locks.changed(&exercise, &map.axes.scenario(field).unwrap());
             assert!(changed.is_empty(), "{name}: {changed:?}");

@@ -1,4 +1,8 @@
-//! What visitors write, as the browser keeps it: several texts in one string.
+//! The format in which the browser stores what users write. Each function takes the stored string, and most return a new one.
+//!
+//! There are two such strings, both lists that are separated by NUL:
+//! - the *drafts* of a text box: first the current text, then the texts that were set aside, the newest first;
+//! - the user's own *stories*, each as a line with its title, a line with its URL fragment, and its text.
 
 use text::language::UNTITLED;
 
@@ -6,13 +10,13 @@ use crate::links::address::{Address, StorySource};
 use crate::store::PageState;
 use crate::writing;
 
-/// Stands between two texts. Nobody types it.
+/// Separates two texts. Nobody types it.
 const BETWEEN: char = '\0';
 
-/// The longest text that a box shows, in bytes. Browsers take too long to lay out more.
+/// The longest text that a text box shows, in bytes. Browsers take too long to lay out more.
 pub const SHOWN_BYTES: usize = 256 << 10;
-/// The same in lines. Each costs as much as fifty bytes.
-const SHOWN_LINES: usize = 5_000;
+/// The corresponding limit in lines. Each line costs as much as fifty bytes.
+const SHOWN_LINES_MAX: usize = 5_000;
 
 /// How many lines, and how many characters of them, stand for a story without a title.
 const NAME_LINES: usize = 4;
@@ -20,56 +24,56 @@ const NAME_CHARS: usize = 120;
 
 /// Whether a text is too long for a box.
 pub fn is_long(text: &str) -> bool {
-    text.len() > SHOWN_BYTES || text.lines().nth(SHOWN_LINES).is_some()
+    text.len() > SHOWN_BYTES || text.lines().nth(SHOWN_LINES_MAX).is_some()
 }
 
-/// The text that the visitor works on. It is empty if the box has a text of the page's.
-pub fn current(kept: &str) -> &str {
-    kept.split(BETWEEN).next().unwrap_or_default()
+/// The text that the user works on. Empty while the box shows a text that the page has put there, such as an example.
+pub fn current(stored: &str) -> &str {
+    stored.split(BETWEEN).next().unwrap_or_default()
 }
 
-/// The texts whose place another one has taken, the newest first; empty if there are none.
-fn replaced(kept: &str) -> &str {
-    kept.split_once(BETWEEN).map_or("", |(_, others)| others)
+/// All texts but the current one, the newest first. Empty if there are none.
+fn set_aside_texts(stored: &str) -> &str {
+    stored.split_once(BETWEEN).map_or("", |(_, others)| others)
 }
 
 /// Whether there are texts that [`turned`] brings back.
-pub fn has_replaced(kept: &str) -> bool {
-    !replaced(kept).is_empty()
+pub fn has_replaced(stored: &str) -> bool {
+    !set_aside_texts(stored).is_empty()
 }
 
-/// After the visitor has changed the current text. A blank text is not kept.
-pub fn written(kept: &str, text: &str) -> String {
+/// Replaces the current text after the user has edited it. A blank text is not kept.
+pub fn written(stored: &str, text: &str) -> String {
     let text = if text.trim().is_empty() { "" } else { text };
-    match replaced(kept) {
+    match set_aside_texts(stored) {
         "" => text.to_owned(),
         others => format!("{text}{BETWEEN}{others}"),
     }
 }
 
-/// After the page has put another text in the place of the current one.
-pub fn set_aside(kept: &str) -> String {
-    match current(kept) {
-        "" => kept.to_owned(),
-        _ => format!("{BETWEEN}{kept}"),
+/// Sets the current text aside, because the page puts another text into the box.
+pub fn set_aside(stored: &str) -> String {
+    match current(stored) {
+        "" => stored.to_owned(),
+        _ => format!("{BETWEEN}{kept}", kept = stored),
     }
 }
 
-/// With the newest replaced text as the current one. The current one becomes the oldest, so nothing is lost.
-pub fn turned(kept: &str) -> String {
-    match (current(kept), replaced(kept)) {
+/// Makes the newest text that was set aside the current one. The current one becomes the oldest, so nothing is lost.
+pub fn turned(stored: &str) -> String {
+    match (current(stored), set_aside_texts(stored)) {
         (text, "") | ("", text) => text.to_owned(),
         (text, others) => format!("{others}{BETWEEN}{text}"),
     }
 }
 
-/// A tab's texts, followed by those that only other tabs have put among the `shared` ones. `before` is what the tab had before
-/// its last change: a tab takes away no other text than these.
-pub fn merged(own: &str, before: &str, shared: &str) -> String {
-    let is_in = |texts: &str, text: &str| texts.split(BETWEEN).any(|it| it == text);
-    let mut all = own.to_owned();
+/// Merges this tab's texts with the `shared` ones of all tabs: its own first, then those that only other tabs have added.
+/// `before` is what this tab had before its last change. Only such texts can be dropped from the shared ones.
+pub fn merged(this_tab: &str, before: &str, shared: &str) -> String {
+    let contains = |texts: &str, text: &str| texts.split(BETWEEN).any(|other| other == text);
+    let mut all = this_tab.to_owned();
     for text in shared.split(BETWEEN) {
-        if !text.is_empty() && !is_in(before, text) && !is_in(&all, text) {
+        if !text.is_empty() && !contains(before, text) && !contains(&all, text) {
             all.push(BETWEEN);
             all += text;
         }
@@ -77,19 +81,19 @@ pub fn merged(own: &str, before: &str, shared: &str) -> String {
     all
 }
 
-/// A story that the visitor wrote and ran.
+/// A story that the user wrote and ran.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Own<'a> {
-    /// Its title.
+    /// The story's title.
     pub title: &'a str,
-    /// The part of the page's address after the `#` that opens it.
+    /// The URL fragment that opens the story.
     pub address: &'a str,
-    /// Its text, as it was written.
+    /// The story's source, as it was written.
     pub text: &'a str,
 }
 
 impl Own<'_> {
-    /// Its title, or else its first lines. `web/js/gallery/kept.js` has the same rule.
+    /// The title, or else the first lines. `web/js/gallery/kept.js` has the same rule.
     pub fn name(&self) -> String {
         if self.has_title() {
             return self.title.to_owned();
@@ -103,7 +107,7 @@ impl Own<'_> {
         start.chars().take(NAME_CHARS).collect()
     }
 
-    /// Whether it is the same text, or the same with a title in place of none.
+    /// Whether this story has the same text as `old`, or only adds a title to it.
     fn replaces(&self, old: &Own) -> bool {
         let is_title = |line: &&str| line.trim_start().starts_with("title ");
         let untitled = self.text.lines().filter(|line| !is_title(line));
@@ -115,7 +119,7 @@ impl Own<'_> {
     }
 }
 
-/// Without the earlier versions: those with the title of a newer story.
+/// The stories without their earlier versions, which are those with the title of a newer story.
 pub fn newest_versions<'a>(stories: &'a [Own<'a>]) -> Vec<&'a Own<'a>> {
     let mut newest: Vec<&Own> = Vec::new();
     for story in stories {
@@ -126,8 +130,8 @@ pub fn newest_versions<'a>(stories: &'a [Own<'a>]) -> Vec<&'a Own<'a>> {
     newest
 }
 
-/// The visitor's own stories, the newest first.
-pub fn stories(kept: &str) -> Vec<Own<'_>> {
+/// The user's own stories, the newest first.
+pub fn stories(stored: &str) -> Vec<Own<'_>> {
     let read = |story| {
         let (title, rest) = str::split_once(story, '\n')?;
         let (address, text) = rest.split_once('\n')?;
@@ -137,44 +141,46 @@ pub fn stories(kept: &str) -> Vec<Own<'_>> {
             text,
         })
     };
-    kept.split(BETWEEN).filter_map(read).collect()
+    stored.split(BETWEEN).filter_map(read).collect()
 }
 
-/// With one more story. Only the same text is replaced, and the gallery shows texts with one title as the versions of one
-/// story. The limit is that of the browser's storage.
-pub fn with_story(kept: &str, new: Own) -> String {
+/// Adds a story. It replaces only one with the same text: the gallery shows texts with one title as the versions of one story.
+/// The only limit is that of the browser's storage.
+pub fn with_story(stored: &str, new: Own) -> String {
     let title = new.title.replace('\n', " ");
     let mut all = format!("{title}\n{}\n{}", new.address, new.text);
-    for old in stories(kept).into_iter().filter(|old| !new.replaces(old)) {
+    for old in stories(stored).into_iter().filter(|old| !new.replaces(old)) {
         all += &format!("{BETWEEN}{}\n{}\n{}", old.title, old.address, old.text);
     }
     all
 }
 
-/// The text of the store's run: as its author wrote it, if the scenario is still the same. `kept` are the visitor's own stories.
-pub fn text_of_run(kept: &str, store: &PageState) -> String {
-    let scenario = &store.scenario;
-    let is_it = |text: &str| writing::read(text).is_ok_and(|it| it.document == scenario.document);
-    let is_own = |own: &&Own| {
-        if is_long(own.text) {
+/// The source text of the open run: as its author wrote it, if the scenario is still the same. `stored` has the user's stories.
+pub fn text_of_run(stored: &str, state: &PageState) -> String {
+    let scenario = &state.scenario;
+    let is_source =
+        |text: &str| writing::read(text).is_ok_and(|read| read.document == scenario.document);
+    let is_source_story = |story: &&Own| {
+        if is_long(story.text) {
             // The address of a long text has its scenario on one line, and is read much faster.
-            Address::read(own.address)
-                .is_ok_and(|it| it.story == StorySource::Text(scenario.document.to_string()))
+            Address::read(story.address).is_ok_and(|address| {
+                address.story == StorySource::Text(scenario.document.to_string())
+            })
         } else {
-            is_it(own.text)
+            is_source(story.text)
         }
     };
-    let all = stories(kept);
+    let all = stories(stored);
     match all
         .iter()
-        .filter(|own| own.title == scenario.title)
-        .find(is_own)
+        .filter(|story| story.title == scenario.title)
+        .find(is_source_story)
     {
-        Some(own) => own.text.to_owned(),
-        None if writing::is_laid_out(&store.story_text) && is_it(&store.story_text) => {
-            store.story_text.to_string()
+        Some(story) => story.text.to_owned(),
+        None if writing::is_laid_out(&state.story_text) && is_source(&state.story_text) => {
+            state.story_text.to_string()
         }
-        None => store.scenario_text(),
+        None => state.scenario_text(),
     }
 }
 
@@ -188,7 +194,7 @@ mod tests {
         assert!(!has_replaced(&mine));
         let example = set_aside(&mine);
         assert_eq!((current(&example), has_replaced(&example)), ("", true));
-        // An example that nobody has changed is not the visitor's.
+        // An example that nobody has changed is not the user's.
         assert_eq!(turned(&example), mine);
         let typed = written(&written(&example, "example "), "example 2");
         let back = turned(&typed);
@@ -209,7 +215,7 @@ mod tests {
 
     #[test]
     fn a_text_is_too_long_by_its_bytes_or_by_its_lines() {
-        for (of, most) in [(" ", SHOWN_BYTES), ("{\n", SHOWN_LINES)] {
+        for (of, most) in [(" ", SHOWN_BYTES), ("{\n", SHOWN_LINES_MAX)] {
             assert!(!is_long(&of.repeat(most)));
             assert!(is_long(&of.repeat(most + 1)));
         }

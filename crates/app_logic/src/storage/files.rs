@@ -1,6 +1,6 @@
-//! How a file is called that somebody saves.
+//! The name of a file that the user downloads.
 
-/// The name of a file that is saved from a story, without its ending: "the-double-transfer".
+/// Turns a story's title into a file name without an extension: "the-double-transfer".
 pub fn file_name(title: &str) -> String {
     let mut name = String::new();
     for letter in title.chars().filter(|letter| !"'’".contains(*letter)) {

@@ -1,4 +1,4 @@
-//! What the browser keeps, and the names of saved files.
+//! The formats of what the browser stores (drafts and tried runs), and the names of downloaded files.
 
 pub mod drafts;
 pub mod files;

@@ -1,29 +1,31 @@
-//! The runs that the visitor has tried in each story, as the browser keeps them: one line of JSON for each story, the
-//! newest first.
+//! The format in which the browser stores the runs that the user has tried in each story (the story's undo tree).
+//!
+//! The stored string has one line of JSON for each story, the newest first:
+//! `{"written": SOURCE_TEXT, "runs": [{"about": …, "scenario": …}, …]}`.
 
 use std::rc::Rc;
 use std::sync::Arc;
 
-use crate::store::{Branch, Branches, NewRun, PageState};
 use replication::primitives::time::SimTime;
 use replication::scenario::Scenario;
 use serde_json::{Value as Json, json};
 
 use crate::edit::story::without_narration;
 use crate::links::address::seeded;
+use crate::store::{Branch, Branches, NewRun, PageState};
 
-/// How many bytes are kept. A run usually takes 2 to 5 kB.
+/// How many bytes are stored. A run usually takes 2 to 5 kB.
 const BYTES_MAX: usize = 400_000;
 
-/// With the runs of the current story as they are now. If there is not enough room, the oldest ones are left out.
-pub fn with_runs(kept: &str, store: &PageState) -> String {
-    // The page calls this after each action, so it reads no JSON.
-    let begin = format!(r#"{{"written":{},"runs":["#, json!(&*store.story_text));
-    let mut all = match store.branches.count() {
+/// Returns `stored` with the open story's runs as they are now. If there is not enough space, the oldest ones are left out.
+pub fn with_runs(stored: &str, state: &PageState) -> String {
+    // The page calls this after each action, so it parses no JSON: it recognises the story's line by how it begins.
+    let begin = format!(r#"{{"written":{},"runs":["#, json!(&*state.story_text));
+    let mut all = match state.branches.count() {
         1 => String::new(),
-        _ => line(&begin, store).unwrap_or_default(),
+        _ => story_line(&begin, state).unwrap_or_default(),
     };
-    for story in kept.lines().filter(|story| !story.starts_with(&begin)) {
+    for story in stored.lines().filter(|story| !story.starts_with(&begin)) {
         if all.len() + story.len() < BYTES_MAX {
             all += &format!("{}{story}", if all.is_empty() { "" } else { "\n" });
         }
@@ -31,13 +33,13 @@ pub fn with_runs(kept: &str, store: &PageState) -> String {
     all
 }
 
-/// The runs of one story. Returns `None` if even the first and the current one take too much room.
-fn line(begin: &str, store: &PageState) -> Option<String> {
+/// The line for the open story. `None` if even its first and its current run take too much space.
+fn story_line(begin: &str, state: &PageState) -> Option<String> {
     if begin.len() > BYTES_MAX {
         return None;
     }
     let mut runs: Vec<(u32, String)> = Vec::new();
-    for run in store.branches.all() {
+    for run in state.branches.all() {
         let about = json!({
             "id": run.id,
             "parent": run.parent,
@@ -51,44 +53,45 @@ fn line(begin: &str, store: &PageState) -> Option<String> {
         } else {
             seeded(&run.scenario, run.seed).to_string()
         };
-        let written = format!(r#"{{"about":{about},"scenario":{document}}}"#);
-        runs.push((run.id, written));
+        let run_json = format!(r#"{{"about":{about},"scenario":{document}}}"#);
+        runs.push((run.id, run_json));
     }
     let bytes = |runs: &[(u32, String)]| runs.iter().map(|(_, run)| run.len()).sum::<usize>();
     while begin.len() + bytes(&runs) > BYTES_MAX {
         let mut others = runs.iter().skip(1);
-        let oldest = others.position(|(id, _)| *id != store.branches.current().id)?;
+        let oldest = others.position(|(id, _)| *id != state.branches.current().id)?;
         runs.remove(oldest + 1);
     }
     let runs: Vec<String> = runs.into_iter().map(|(_, run)| run).collect();
     Some(format!("{begin}{}]}}", runs.join(",")))
 }
 
-/// The runs that were kept of the current run's story, the current one among them, and the story's text.
-pub fn recalled(kept: &str, store: &PageState) -> Option<(Branches, Rc<str>)> {
-    let here = seeded(&store.scenario, store.seed);
-    let place = |story: &Json| {
+/// The stored runs of the open run's story, including the open run, and the story's text.
+pub fn recalled(stored: &str, state: &PageState) -> Option<(Branches, Rc<str>)> {
+    let open_document = seeded(&state.scenario, state.seed);
+    let open_run_index = |story: &Json| {
         let mut runs = story["runs"].as_array().into_iter().flatten();
-        runs.position(|run| run["scenario"] == here)
+        runs.position(|run| run["scenario"] == open_document)
     };
-    let is_same = |story: &Json| story["written"] == *store.story_text;
-    let stories = kept.lines().filter_map(read);
-    let known = stories.filter(|story| is_same(story) || place(story).is_some());
-    // A run of the visitor's own has an address without a story. Then its text is not known.
-    let story = known.min_by_key(|story| (place(story).is_none(), !is_same(story)))?;
+    let has_same_text = |story: &Json| story["written"] == *state.story_text;
+    let stories = stored.lines().filter_map(parse_line);
+    let matching = stories.filter(|story| has_same_text(story) || open_run_index(story).is_some());
+    // The URL of a changed run may not name its story. Then the story is found by that run, and not by its text.
+    let story =
+        matching.min_by_key(|story| (open_run_index(story).is_none(), !has_same_text(story)))?;
     let runs = story["runs"].as_array()?;
-    let all: Option<Vec<Branch>> = runs.iter().map(branch).collect();
+    let all: Option<Vec<Branch>> = runs.iter().map(parse_branch).collect();
     let all = all?;
-    let current = all.get(place(&story).unwrap_or_default())?.id;
+    let current = all.get(open_run_index(&story).unwrap_or_default())?.id;
     let mut branches = Branches::restored(all, current)?;
-    if place(&story).is_none() {
+    if open_run_index(&story).is_none() {
         // A link led to another run of this story.
         let first = branches.current().clone();
-        let seeds = (first.seed, store.seed);
-        let name = narration::describe_change(&first.scenario, &store.scenario, seeds);
-        let scenario = Arc::clone(&store.scenario);
+        let seeds = (first.seed, state.seed);
+        let name = narration::describe_change(&first.scenario, &state.scenario, seeds);
+        let scenario = Arc::clone(&state.scenario);
         branches.add(
-            NewRun::new(name, scenario, store.seed),
+            NewRun::new(name, scenario, state.seed),
             first.cursor,
             SimTime::ZERO,
         );
@@ -96,31 +99,33 @@ pub fn recalled(kept: &str, store: &PageState) -> Option<(Branches, Rc<str>)> {
     Some((branches, story["written"].as_str()?.into()))
 }
 
-/// Hands the runs of an earlier wording of the current story over to it, since a release or an author may change captions.
+/// Returns `stored` with the runs of an earlier wording of the open story assigned to it, since a release or an author may
+/// change captions.
 ///
-/// Returns `None` if no kept story differs from the current one only in its words.
-pub fn reworded(kept: &str, store: &PageState) -> Option<String> {
-    let here = seeded(&store.scenario, store.seed);
-    let wordless = |document: &Json| {
+/// Returns `None` if no stored story differs from the open one only in its narration.
+pub fn reworded(stored: &str, state: &PageState) -> Option<String> {
+    let open_document = seeded(&state.scenario, state.seed);
+    let unnarrated = |document: &Json| {
         let scenario = Scenario::from_document(document.clone()).ok()?;
         Some(without_narration(&scenario).ok()?.document)
     };
-    let (line, mut story) = kept.lines().find_map(|line| {
-        let story = read(line)?;
+    let (line, mut story) = stored.lines().find_map(|line| {
+        let story = parse_line(line)?;
         let first = &story["runs"][0]["scenario"];
-        let is_alike = first["title"] == here["title"] && wordless(first)? == wordless(&here)?;
+        let is_alike = first["title"] == open_document["title"]
+            && unnarrated(first)? == unnarrated(&open_document)?;
         is_alike.then_some((line, story))
     })?;
-    story["written"] = json!(&*store.story_text);
-    story["runs"][0]["scenario"] = here;
-    Some(kept.replacen(line, &story.to_string(), 1))
+    story["written"] = json!(&*state.story_text);
+    story["runs"][0]["scenario"] = open_document;
+    Some(stored.replacen(line, &story.to_string(), 1))
 }
 
-fn read(line: &str) -> Option<Json> {
+fn parse_line(line: &str) -> Option<Json> {
     serde_json::from_str(line).ok()
 }
 
-fn branch(run: &Json) -> Option<Branch> {
+fn parse_branch(run: &Json) -> Option<Branch> {
     let about = &run["about"];
     let number = |field: &str| about[field].as_u64();
     let id = |field: &str| number(field).and_then(|id| id.try_into().ok());

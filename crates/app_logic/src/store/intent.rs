@@ -90,7 +90,7 @@ pub enum Intent {
 
     /// Shows an error message.
     ShowError(String),
-    /// Shows a quiet remark in its place.
+    /// Shows a message that needs no action, where an error message would be.
     ShowRemark(String),
     /// Adds a link to the error message, which opens the editor at this URL fragment.
     AddErrorLink(Rc<str>),
@@ -106,9 +106,9 @@ pub enum NextRun {
     Fork(NewRun, SimTime),
     /// The next round of live traffic. The user has not asked for it, so it replaces the current branch.
     NextRound(NewRun),
-    /// Another round of live traffic, which has a violation to look at. It is no branch: the visitor's own round waits.
+    /// Another round of live traffic, which has a violation to look at. No branch is added, and the user's own round is kept.
     Example(NewRun),
-    /// That own round again.
+    /// The user's own round, after an example.
     OwnRound,
     /// The existing branch with this ID.
     Branch(u32),
@@ -137,6 +137,16 @@ impl NewRun {
             scenario,
             seed,
             playground: None,
+        }
+    }
+
+    /// The round that the playground generates from this value.
+    pub(crate) fn round(name: String, playground: Playground) -> Self {
+        NewRun {
+            name,
+            scenario: Arc::new(playground.scenario()),
+            seed: playground.seed,
+            playground: Some(Rc::new(playground)),
         }
     }
 }

@@ -1,5 +1,6 @@
 //! The state of the web app: which run is open, whether it plays, and which panels and dialogs are shown.
 //!
+//! The open run is either a *story* (a hand-written scenario), or a *round* that the playground has generated.
 //! A [`PageState`] is never changed in place. The reducer [`PageState::after`] maps it and an [`Intent`] to the next state.
 
 mod branches;
@@ -46,7 +47,7 @@ const TRAFFIC_NOTICE_US: u64 = 2_000_000;
 pub struct PageState {
     /// Counts the intents, except for reports of workers and timers, so that components can tell cheaply whether anything has changed.
     pub revision: u32,
-    /// Counts the visitor's edits and choices of a card, each of which Back can undo.
+    /// Counts the user's edits and choices of a card, each of which Back can undo.
     pub(crate) edits: u32,
     /// Where the run is displayed.
     frontend: Frontend,
@@ -74,7 +75,7 @@ pub struct PageState {
     pub auto_resumes: bool,
     /// The violation of live traffic that is being replayed.
     pub replay: Option<Replay>,
-    /// The visitor's own round, while the open run is an example from another one.
+    /// The user's own round, while the open run is an example from another one.
     pub own_round: Option<OwnRound>,
     /// The index of the violation that is highlighted on the stage.
     pub highlighted: Option<usize>,
@@ -97,7 +98,7 @@ pub struct PageState {
     pub comparison: Option<Comparison>,
     /// Whether the survey is shown in place of the run: the page "Compare", with statistics over many seeds.
     pub shows_survey: bool,
-    /// In Compare: the branch with which the current design was selected. The branches before it are those of other designs.
+    /// On the page Compare: the branch with which the current design was selected. Earlier branches belong to other designs.
     design_branch: u32,
     /// The revision at which the user last asked to see the stage, by playing, going to a violation or opening a run.
     /// Only a change of this number may scroll the page.
@@ -105,7 +106,7 @@ pub struct PageState {
 
     /// What the last edit did to the run.
     pub notice: Notice,
-    /// Where the cursor was then.
+    /// Where the cursor was at the last edit.
     notice_at: SimTime,
     /// The error message that is shown.
     pub error: Option<String>,
@@ -151,11 +152,11 @@ pub struct TriedSetup {
     pub before: Setup,
 }
 
-/// A round of live traffic that waits while the visitor looks at another one.
+/// A round of live traffic that waits while the user looks at another one.
 #[derive(Clone)]
 pub struct OwnRound {
     playground: Rc<Playground>,
-    /// How far it has come.
+    /// How far that round has played.
     at: SimTime,
 }
 
@@ -216,7 +217,7 @@ impl PageState {
     }
 
     /// The playground's value, if the playground is on the screen. It is not while a story or a comparison is.
-    /// Edits start from it, so it stays the visitor's own while an example is shown.
+    /// Edits start from it, so it stays the user's own while an example is shown.
     pub fn playground(&self) -> Option<&Rc<Playground>> {
         if self.comparison.is_some() || self.shows_survey {
             return None;
@@ -227,11 +228,12 @@ impl PageState {
 
     /// The branch to which Undo returns. In Compare, it undoes only changes of the current design.
     pub fn undo_target(&self) -> Option<u32> {
-        let is_selected = self.shows_survey && self.branches.current().id == self.design_branch;
-        self.branches
-            .parent()
-            .filter(|_| !is_selected)
-            .map(|parent| parent.id)
+        let is_unchanged_design =
+            self.shows_survey && self.branches.current().id == self.design_branch;
+        if is_unchanged_design {
+            return None;
+        }
+        self.branches.parent().map(|parent| parent.id)
     }
 
     /// Whether the playground is on the screen.
@@ -252,7 +254,7 @@ impl PageState {
         Some(run.with(|run, index| Status::at(playground, run, index)))
     }
 
-    /// The rates that the playground's caption cites. An exam hides them, and a staged film has none.
+    /// The rates that the playground's caption cites. An exam hides them, and a payment that is timed for one run has none.
     pub fn cited_rates(&self) -> Option<&PaymentRates> {
         let playground = self.playground()?;
         if self.is_exam || !playground.is_unstaged_payment() {
@@ -261,18 +263,22 @@ impl PageState {
         self.rates.payment(playground)
     }
 
-    /// How far live traffic has come. During a replay, the cursor is elsewhere.
+    /// How far live traffic has played. During a replay, the cursor is elsewhere.
     pub(crate) fn traffic_time(&self) -> SimTime {
         let own = self.own_round.as_ref().map(|own| own.at);
         let resumed = own.or(self.replay.map(|replay| replay.resume_at));
         resumed.unwrap_or_else(|| self.run.now())
     }
 
-    /// What the last edit did, as a text. In live traffic, it goes after the time that it takes to read.
+    /// What the last edit did, as a text. In live traffic, it expires after the time that it takes to read.
     pub fn current_notice(&self) -> Option<String> {
-        let is_past = self.live_traffic().is_some()
+        let has_expired = self.live_traffic().is_some()
             && self.run.now() > self.notice_at.after_us(TRAFFIC_NOTICE_US);
-        self.notice.text().filter(|_| !is_past)
+        if has_expired {
+            None
+        } else {
+            self.notice.text()
+        }
     }
 
     /// The violation that Why explains: the highlighted one, or else the newest up to the cursor. In live traffic, that is the

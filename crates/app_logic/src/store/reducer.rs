@@ -1,5 +1,6 @@
-//! The reducer. It has no side effects: it leaves the previous state and its run unchanged, and sets nothing global.
-//! Besides the state and the intent, it reads only the language in which it words its notices.
+//! The reducer, which maps a [`PageState`] and an [`Intent`] to the next state.
+//!
+//! The previous state and its run stay unchanged, and nothing global is set. The only other input is the language of the notices.
 
 use std::rc::Rc;
 
@@ -100,7 +101,7 @@ impl PageState {
             Intent::HighlightHeld(violation) => self.highlighted = Some(violation),
 
             Intent::ChoosePromise(promise) => {
-                self.choose(promise);
+                self.choose_promise(promise);
                 self.highlighted = None;
             }
             Intent::ShowPicture(picture) => {
@@ -181,6 +182,7 @@ impl PageState {
             playground: Rc::clone(playground),
             at: self.traffic_time(),
         });
+        // An example is opened from a copy of the tree, so that it leaves no branch.
         let mut example = None;
         let setup = |state: &Self| state.live_traffic().map(|playground| playground.setup);
         let setup_before = setup(self);
@@ -197,8 +199,8 @@ impl PageState {
             }
             NextRun::Story(story) => self.start_story(story),
         }
-        self.own_round = own_round.filter(|_| example.is_some());
-        self.run = self.run_of(
+        self.own_round = if example.is_some() { own_round } else { None };
+        self.run = self.open_branch(
             example.as_ref().unwrap_or(&self.branches).current(),
             is_fork,
         );
@@ -243,7 +245,7 @@ impl PageState {
     }
 
     /// Opens the run of a branch. A fork starts from a copy of the previous run at its cursor.
-    fn run_of(&self, branch: &Branch, is_fork: bool) -> Rc<OpenRun> {
+    fn open_branch(&self, branch: &Branch, is_fork: bool) -> Rc<OpenRun> {
         let run = self.run.with(|previous, _| {
             if is_fork && previous.happened() <= FORK_RECORDS_MAX {
                 previous.fork(self.frontend.adapt(&branch.scenario))
@@ -255,7 +257,7 @@ impl PageState {
         OpenRun::new(self.run.generation.next(), branch, simulation)
     }
 
-    fn choose(&mut self, promise: Promise) {
+    fn choose_promise(&mut self, promise: Promise) {
         if promise != self.selection.chosen() {
             Rc::make_mut(&mut self.selection).promise = Some(promise);
             self.edits = self.edits.wrapping_add(1);
@@ -269,7 +271,7 @@ impl PageState {
             && self.live_traffic().is_some()
             && self.selection.cards().contains(&promise)
         {
-            self.choose(promise);
+            self.choose_promise(promise);
         }
     }
 

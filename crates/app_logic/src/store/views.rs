@@ -10,7 +10,7 @@ use replication::scenario::Scenario;
 use replication::trace::Seq;
 use text::tr;
 
-use crate::texts::bidi::for_screen;
+use crate::bidi::for_screen;
 
 /// Where runs are displayed.
 #[derive(Clone, Copy, PartialEq, Eq)]

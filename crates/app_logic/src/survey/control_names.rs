@@ -1,4 +1,4 @@
-//! What the page calls the places in a scenario that a survey's warnings and assumptions point to.
+//! The labels of the controls for the settings that a survey's warnings and assumptions refer to by JSON pointer.
 
 use text::{msg, tr};
 
@@ -20,9 +20,9 @@ const NAMES: [(&str, &str); 6] = [
     ),
 ];
 
-/// The name of the control that sets this place, if a single one does.
+/// The label of the control for the setting at this pointer, if a single control sets it.
 pub fn control_name(pointer: &str) -> Option<&'static str> {
-    let found = NAMES.iter().find(|(place, _)| *place == pointer);
+    let found = NAMES.iter().find(|(known, _)| *known == pointer);
     found.map(|(_, name)| tr(name))
 }
 

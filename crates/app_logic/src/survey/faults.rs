@@ -1,4 +1,4 @@
-//! The fault that each run of each design has, in addition to the events of its story.
+//! The fault that the page Compare adds to each run of each design (a row of its table), on top of the story's own events.
 
 use std::sync::Arc;
 
@@ -27,11 +27,11 @@ pub enum WorldFault {
 }
 
 impl WorldFault {
-    /// All of them, in the order of the page.
+    /// All faults, in the order of the page.
     pub const ALL: [WorldFault; 3] = [WorldFault::Nothing, WorldFault::Crash, WorldFault::Split];
 
     /// The playground's situation that asks the same of one payment.
-    fn situation(self) -> PlaygroundScene {
+    fn playground_scene(self) -> PlaygroundScene {
         match self {
             WorldFault::Nothing => PlaygroundScene::NothingFails,
             WorldFault::Crash => PlaygroundScene::LeaderCrashes,
@@ -39,9 +39,9 @@ impl WorldFault {
         }
     }
 
-    /// What happens to a design with these settings, and when, as a part of a sentence.
-    pub(super) fn short_meaning(self, settings: &Scenario) -> String {
-        let time = duration(settings.limits.time.0 / 2);
+    /// What happens to a design, and when, as a part of a sentence.
+    pub(super) fn short_description(self, design: &Scenario) -> String {
+        let time = duration(design.limits.time.0 / 2);
         match self {
             WorldFault::Nothing => tr!(context: "fault", "none").to_owned(),
             WorldFault::Crash => tr!("the leader (or else the first replica) crashes at {time}"),
@@ -66,32 +66,37 @@ impl WorldFault {
         }
     }
 
-    /// The same scenario with this fault. The run is longer by the time until a failover, so that all designs take writes
+    /// Returns the design with this fault. The run is longer by the time until a failover, so that all designs take writes
     /// for equally long. It also has time for random clients to give up on a replica, and to go on elsewhere.
-    pub(super) fn added_to(self, settings: &Arc<Scenario>) -> Arc<Scenario> {
-        let has_one_leader = settings.structure.kind == ProtocolKind::SingleLeader;
-        let first = settings.names.nodes[0].as_str();
-        let half_us = settings.limits.time.0 / 2;
+    pub(super) fn added_to(self, design: &Arc<Scenario>) -> Arc<Scenario> {
+        let has_one_leader = design.structure.kind == ProtocolKind::SingleLeader;
+        let first_replica = design.names.nodes[0].as_str();
+        let half_us = design.limits.time.0 / 2;
         let entry = match self {
-            WorldFault::Nothing => return Arc::clone(settings),
+            WorldFault::Nothing => return Arc::clone(design),
             WorldFault::Crash => {
-                json!({ "at_us": half_us, "crash": if has_one_leader { "leader" } else { first } })
+                json!({ "at_us": half_us, "crash": if has_one_leader { "leader" } else { first_replica } })
             }
             WorldFault::Split => {
-                let client = settings.clients.first().map(|client| client.name.as_str());
-                json!({ "at_us": half_us, "cut": Vec::from_iter([first].into_iter().chain(client)) })
+                let client = design.clients.first().map(|client| client.name.as_str());
+                json!({ "at_us": half_us, "cut": Vec::from_iter([first_replica].into_iter().chain(client)) })
             }
         };
         let is_random = |client: &ClientPlan| matches!(client.does, Does::Random { .. });
-        let more_us = if settings.clients.iter().any(is_random) {
-            (settings.settings.client_timeout_us * 5 / 2).saturating_sub(half_us)
+        let client_retry_us = if design.clients.iter().any(is_random) {
+            (design.settings.client_timeout_us * 5 / 2).saturating_sub(half_us)
         } else {
             0
         };
-        let waits = has_one_leader || settings.settings_at(SimTime(half_us)).options.long_timeouts;
-        let outage_us = self.failover_us(settings, half_us).filter(|_| waits);
-        let mut time_us = settings.limits.time.0 + outage_us.unwrap_or_default() + more_us;
-        let mut script = script_of(settings).to_vec();
+        let waits_for_failover =
+            has_one_leader || design.settings_at(SimTime(half_us)).options.long_timeouts;
+        let outage_us = if waits_for_failover {
+            self.failover_us(design, half_us).unwrap_or(0)
+        } else {
+            0
+        };
+        let mut time_us = design.limits.time.0 + outage_us + client_retry_us;
+        let mut script = script_of(design).to_vec();
         script.push(entry);
         if self == WorldFault::Split {
             // What the two sides lose shows only once they meet again.
@@ -99,16 +104,16 @@ impl WorldFault {
             time_us += half_us;
         }
         let time_ms = (time_us / 1000).min(*RUN_MS.end());
-        let failing = settings.with_all([
+        let with_fault = design.with_all([
             ("/script", script.into()),
             ("/limits/time_ms", time_ms.into()),
         ]);
         // This is refused only if the script is already full.
-        failing.map_or_else(|_| Arc::clone(settings), Arc::new)
+        with_fault.map_or_else(|_| Arc::clone(design), Arc::new)
     }
 
-    /// How long a design with one log takes at most to notice this fault.
-    fn failover_us(self, settings: &Scenario, at_us: u64) -> Option<u64> {
+    /// The longest time that a design with one log takes to notice this fault.
+    fn failover_us(self, design: &Scenario, at_us: u64) -> Option<u64> {
         let does = match self {
             WorldFault::Crash => Intervention::Crash {
                 node: Target::Leader,
@@ -119,7 +124,7 @@ impl WorldFault {
             _ => Intervention::Pause(Target::Leader),
         };
         let (entry, at) = (0, SimTime(at_us));
-        settings.longest_patience_us(&Scripted { entry, at, does })
+        design.longest_patience_us(&Scripted { entry, at, does })
     }
 }
 
@@ -131,51 +136,55 @@ impl Lab {
 
     /// What the page calls a fault. In a story with events of its own, something fails even if no fault is added.
     pub fn fault_name(&self, fault: WorldFault) -> &'static str {
-        if fault == WorldFault::Nothing && self.world().has_events() {
+        if fault == WorldFault::Nothing && self.environment().has_events() {
             tr!("As in the story")
         } else {
-            scene_name(fault.situation())
+            scene_name(fault.playground_scene())
         }
     }
 
-    /// Has this fail in each run. All runs start again.
+    /// Sets the fault. All runs start again.
     pub fn fail(&mut self, fault: WorldFault) {
         (self.fault, self.is_edited) = (fault, true);
-        for place in 0..self.lines.len() {
-            self.start_again(place, &Arc::clone(&self.lines[place].settings));
+        for index in 0..self.rows.len() {
+            self.restart_row(index, &Arc::clone(&self.rows[index].settings));
         }
     }
 
     /// Whether the fault comes after the clients have done all that the story has them do.
     pub fn is_fault_late(&self) -> bool {
-        let is_late = |line: &Line| !line.survey.seeds.is_empty() && !line.survey.has_faults();
-        self.fault != WorldFault::Nothing && self.lines.iter().all(is_late)
+        let is_late = |row: &Line| !row.survey.seeds.is_empty() && !row.survey.has_faults();
+        self.fault != WorldFault::Nothing && self.rows.iter().all(is_late)
     }
 
     /// The current settings with the fault that was added to them. `None` if there is none.
     pub fn with_fault(&self) -> Option<&Arc<Scenario>> {
-        let line = self.lines.get(self.current)?;
-        (!added(line).is_empty()).then_some(&line.scenario)
+        let row = self.rows.get(self.current)?;
+        (!fault_entries(row).is_empty()).then_some(&row.scenario)
     }
 
-    /// The settings behind a run that the visitor was shown, and may have changed since. `None` if the run does not have
-    /// the fault that this lab has added.
+    /// Removes the added fault from a run that was opened from the table, and may have been changed since. `None` if the run
+    /// does not have that fault.
     pub(super) fn without_fault(&self, shown: &Scenario) -> Option<Arc<Scenario>> {
-        let lines = self.lines.iter().filter(|line| !added(line).is_empty());
-        if let Some(line) = lines
-            .clone()
-            .find(|line| has_same_runs(&line.scenario, shown))
-        {
-            return Some(Arc::clone(&line.settings));
+        let rows = self
+            .rows
+            .iter()
+            .filter(|row| !fault_entries(row).is_empty());
+        if let Some(row) = rows.clone().find(|row| has_same_runs(&row.scenario, shown)) {
+            return Some(Arc::clone(&row.settings));
         }
         let mut script = script_of(shown).to_vec();
-        let is_as_long = |line: &&Line| line.scenario.limits.time == shown.limits.time;
-        let fitting = lines.filter(|line| added(line).iter().all(|entry| script.contains(entry)));
-        let line = fitting.max_by_key(is_as_long)?;
-        script.retain(|entry| !added(line).contains(entry));
-        // If the visitor has chosen another length since, that stays.
-        let time = if is_as_long(&line) {
-            line.settings.limits.time
+        let is_as_long = |row: &&Line| row.scenario.limits.time == shown.limits.time;
+        let fitting = rows.filter(|row| {
+            fault_entries(row)
+                .iter()
+                .all(|entry| script.contains(entry))
+        });
+        let row = fitting.max_by_key(is_as_long)?;
+        script.retain(|entry| !fault_entries(row).contains(entry));
+        // If the user has chosen another length since, that stays.
+        let time = if is_as_long(&row) {
+            row.settings.limits.time
         } else {
             shown.limits.time
         };
@@ -192,7 +201,7 @@ fn script_of(scenario: &Scenario) -> &[Json] {
     script.map_or(&[], Vec::as_slice)
 }
 
-/// The entries of a line's script that are the fault of the world.
-fn added(line: &Line) -> &[Json] {
-    &script_of(&line.scenario)[script_of(&line.settings).len()..]
+/// The entries that the added fault has appended to a row's script.
+fn fault_entries(row: &Line) -> &[Json] {
+    &script_of(&row.scenario)[script_of(&row.settings).len()..]
 }

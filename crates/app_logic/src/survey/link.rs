@@ -1,7 +1,7 @@
-//! The part of a link that describes compared designs, so that the same runs can be made elsewhere.
+//! Saves the table of the page Compare in a link, and restores it, so that whoever opens the link gets the same numbers.
 //!
-//! It is packed JSON, in the part `often` of an address. The current settings are not in it: the rest of the address
-//! has them.
+//! The table becomes compressed JSON in the URL parameter `often`. Each row is a *design* (a choice of replication settings) with
+//! the seeds that were run for it. The current row's scenario is left out, because the rest of the URL describes it.
 
 use std::sync::Arc;
 
@@ -9,48 +9,50 @@ use replication::scenario::{ProtocolKind, Scenario};
 use replication::survey::SeedSet;
 use serde_json::{Value as Json, json};
 
-use super::{LINES_MAX, Lab, Line, RUNS, Unfolded, World, WorldFault};
+use super::{Environment, Lab, Line, ROWS_MAX, SEEDS_PER_ROW, Unfolded, WorldFault};
 use crate::links::address::{pack, unpack};
 
-/// The version that is written, and the newest that is read. Version 1 has `crashes` in place of `fault`. It has no `base`
-/// and no folds, and its current settings come last.
+/// The format version that is written, and the newest that is read. Version 1 has `crashes` in place of `fault`. It has no
+/// `base` and no expanded sections, and its current row comes last.
 const VERSION: u64 = 2;
 
 /// What a link calls each of [`WorldFault::ALL`].
-const FAULTS: [&str; 3] = ["nothing", "crash", "split"];
+const FAULT_NAMES: [&str; 3] = ["nothing", "crash", "split"];
 
 impl Lab {
-    /// This lab as a part of a link. The link names the runs that were made, so that whoever opens it gets the same
-    /// numbers. While runs are being made, it names a round number of them, so that the address does not change all the
-    /// time.
-    pub fn to_link(&self, is_going: bool) -> String {
-        let current = self.lines.get(self.current);
-        let places = self.lines.iter().enumerate();
-        // These are whole scenarios. What they have in common takes almost no room once it is packed.
-        let kept = places
-            .filter(|(place, _)| *place != self.current)
-            .map(|(_, line)| {
-                let document = &line.settings.document;
-                json!({ "name": line.name, "scenario": document, "seeds": seeds(line, is_going) })
-            });
-        let kept: Vec<Json> = kept.collect();
+    /// The value of the URL parameter for this table. While the runs are still being made (`is_running`), it names a round
+    /// number of seeds, so that the URL does not change all the time.
+    pub fn to_link(&self, is_running: bool) -> String {
+        let current = self.rows.get(self.current);
+        // These are whole scenarios. What they have in common takes almost no room once it is compressed.
+        let other_rows: Vec<Json> = (self.rows.iter().enumerate())
+            .filter(|(index, _)| *index != self.current)
+            .map(|(_, row)| {
+                let (document, seeds) = (&row.settings.document, write_seeds(row, is_running));
+                json!({ "name": row.name, "scenario": document, "seeds": seeds })
+            })
+            .collect();
         let Unfolded {
             figures,
             details,
             assumptions,
         } = self.unfolded;
         let link = json!({
-            "version": VERSION, "fault": FAULTS[self.fault as usize], "kept": kept,
-            "current": current.map_or("", |line| &line.name), "place": self.current,
-            "seeds": current.map(|line| seeds(line, is_going)),
-            "base": self.base.as_ref().map(|base| &base.document),
-            "named": Vec::from_iter(self.lines.iter().map(|line| line.is_named)),
+            "version": VERSION,
+            "fault": FAULT_NAMES[self.fault as usize],
+            "kept": other_rows,
+            // The current row: its name, its index and its seeds.
+            "current": current.map_or("", |row| &row.name),
+            "place": self.current,
+            "seeds": current.map(|row| write_seeds(row, is_running)),
+            "base": self.preset_base.as_ref().map(|base| &base.document),
+            "named": Vec::from_iter(self.rows.iter().map(|row| row.has_custom_name)),
             "figures": figures, "details": details, "assumptions": assumptions,
         });
         pack(&link.to_string())
     }
 
-    /// Starts the lab with the lines of a link. The `current` settings are not in the link: the store has them.
+    /// Replaces the table by that of a link. `current` is the scenario of the current row, which the page's store has.
     ///
     /// # Errors
     /// If the link is damaged, or if a newer version wrote it. Then nothing changes.
@@ -61,103 +63,102 @@ impl Lab {
             1 if link["crashes"] == true => WorldFault::Crash,
             1 => WorldFault::Nothing,
             VERSION => {
-                let known = FAULTS.iter().position(|name| link["fault"] == *name);
-                WorldFault::ALL[known.ok_or_else(damaged)?]
+                let fault_index = FAULT_NAMES.iter().position(|name| link["fault"] == *name);
+                WorldFault::ALL[fault_index.ok_or_else(damaged)?]
             }
             _ => return Err("it was made by a newer version of Replicascope".to_owned()),
         };
-        let read = |document: &Json| {
+        let read_scenario = |document: &Json| {
             let scenario = Scenario::from_document(document.clone());
             scenario.map(Arc::new).map_err(|error| error.to_string())
         };
-        let mut lab = Lab {
+        let mut table = Lab {
             fault,
             unfolded: Unfolded {
                 figures: link["figures"] == true,
                 details: link["details"] == true,
                 assumptions: link["assumptions"] == true,
             },
-            ..self.emptied(current)
+            ..self.empty_for(current)
         };
-        let kept = link["kept"].as_array().ok_or_else(damaged)?;
-        for line in kept.iter().take(LINES_MAX - 1) {
-            let name = line["name"].as_str().ok_or_else(damaged)?;
-            lab.push(&read(&line["scenario"])?, name, first_seeds(line));
+        let other_rows = link["kept"].as_array().ok_or_else(damaged)?;
+        for saved in other_rows.iter().take(ROWS_MAX - 1) {
+            let name = saved["name"].as_str().ok_or_else(damaged)?;
+            table.push(&read_scenario(&saved["scenario"])?, name, read_seeds(saved));
         }
         let name = link["current"].as_str().unwrap_or(&current.title);
-        let line = lab.line(current, name, first_seeds(&link));
-        let place = link["place"].as_u64().unwrap_or(u64::MAX);
-        lab.current = place.min(lab.lines.len() as u64) as usize;
-        lab.lines.insert(lab.current, line);
-        for (index, line) in lab.lines.iter_mut().enumerate() {
-            line.is_named = link["named"][index] == true;
+        let row = table.new_row(current, name, read_seeds(&link));
+        let saved_index = link["place"].as_u64().unwrap_or(u64::MAX);
+        table.current = saved_index.min(table.rows.len() as u64) as usize;
+        table.rows.insert(table.current, row);
+        for (index, row) in table.rows.iter_mut().enumerate() {
+            row.has_custom_name = link["named"][index] == true;
         }
-        lab.base = Some(match &link["base"] {
-            Json::Null => Arc::clone(&lab.lines[0].settings),
-            base => read(base)?,
+        table.preset_base = Some(match &link["base"] {
+            Json::Null => Arc::clone(&table.rows[0].settings),
+            base => read_scenario(base)?,
         });
-        lab.find_world();
-        lab.is_from_link = true;
-        *self = lab;
+        table.infer_environment();
+        table.is_from_link = true;
+        *self = table;
         Ok(())
     }
 
-    /// Takes the world from the lines of a link. In a link of release 1.5 or earlier, they may differ.
+    /// Derives the shared environment (network, workload and script) from the rows of a link. Up to release 1.5, rows could differ.
     ///
-    /// Those releases put many leaders on several continents, although all other designs stood in one place. Such a line is
-    /// corrected. Any other difference was its author's choice, and stays until the visitor removes it.
-    fn find_world(&mut self) {
-        let is_in_one_place = |line: &Line| line.settings.structure.regions == 1;
-        let has_one_place = self.lines.iter().any(is_in_one_place)
+    /// Those releases spread a multi-leader design over several continents, although all other designs were in one region. Such
+    /// a row is corrected. Any other difference was its author's choice, and stays until the user removes it.
+    fn infer_environment(&mut self) {
+        let has_one_region = |row: &Line| row.settings.structure.regions == 1;
+        let is_single_region_table = self.rows.iter().any(has_one_region)
             && self
-                .base
+                .preset_base
                 .as_ref()
                 .is_some_and(|base| base.structure.regions == 1);
-        let is_misplaced = |line: &Line| {
-            let network = &line.settings.document["network"];
-            has_one_place
-                && line.settings.structure.kind == ProtocolKind::MultiLeader
+        let is_misplaced = |row: &Line| {
+            let network = &row.settings.document["network"];
+            is_single_region_table
+                && row.settings.structure.kind == ProtocolKind::MultiLeader
                 && network
                     .get("distances")
                     .or(network.get("distance_ms"))
                     .is_none()
         };
-        let others = self.lines.iter().rev();
-        let mut world: Option<World> = None;
-        for line in others
-            .chain([&self.lines[self.current]])
-            .filter(|line| !is_misplaced(line))
-        {
-            world
-                .get_or_insert_with(|| World::of(&line.settings))
-                .follow(&line.settings);
+        // Each row overrides those before it, so the current row comes last, after the top one.
+        let in_order = self.rows.iter().rev().chain([&self.rows[self.current]]);
+        let mut environment: Option<Environment> = None;
+        for row in in_order.filter(|row| !is_misplaced(row)) {
+            environment
+                .get_or_insert_with(|| Environment::new(&row.settings))
+                .adopt(&row.settings);
         }
-        self.world = world;
-        for index in 0..self.lines.len() {
-            let line = &self.lines[index];
-            if is_misplaced(line)
-                && let Ok(placed) = self.world().place(&line.settings)
+        self.environment = environment;
+        for index in 0..self.rows.len() {
+            let row = &self.rows[index];
+            if is_misplaced(row)
+                && let Ok(placed) = self.environment().apply_to(&row.settings)
             {
-                self.start_again(index, &placed);
+                self.restart_row(index, &placed);
             }
-            self.lines[index].is_in_world = self.world().holds(&self.lines[index].settings);
+            self.rows[index].is_in_environment =
+                self.environment().contains(&self.rows[index].settings);
         }
     }
 }
 
-/// The seeds that a link names for a line.
-fn seeds(line: &Line, is_going: bool) -> Json {
-    let made = &line.survey.seeds;
-    match &line.first {
-        Some(first) if is_going => json!(first),
-        None if is_going => json!([[0, round(made.len())]]),
-        _ => json!(made),
+/// The seeds that a link names for a row.
+fn write_seeds(row: &Line, is_running: bool) -> Json {
+    let done = &row.survey.seeds;
+    match &row.initial_seeds {
+        Some(initial) if is_running => json!(initial),
+        None if is_running => json!([[0, round_down(done.len())]]),
+        _ => json!(done),
     }
 }
 
-/// The largest of 1, 2, 5, 10, 20 and so on up to this number, or 0.
-fn round(number: u64) -> u64 {
-    let powers = (0..=RUNS.ilog10()).map(|power| 10_u64.pow(power));
+/// Rounds down to one of 1, 2, 5, 10, 20, 50 and so on, or to 0.
+fn round_down(number: u64) -> u64 {
+    let powers = (0..=SEEDS_PER_ROW.ilog10()).map(|power| 10_u64.pow(power));
     let rounds = powers.flat_map(|power| [power, 2 * power, 5 * power]);
     rounds
         .take_while(|round| *round <= number)
@@ -165,11 +166,11 @@ fn round(number: u64) -> u64 {
         .unwrap_or(0)
 }
 
-/// The seeds that a link names for a line. `None` if all runs are to be made: early links of version 1 name no seeds.
-fn first_seeds(of: &Json) -> Option<SeedSet> {
-    let seeds: SeedSet = serde_json::from_value(of["seeds"].clone()).ok()?;
+/// The seeds that a link names for a row. `None` if all seeds are to be run: early links of version 1 name none.
+fn read_seeds(saved_row: &Json) -> Option<SeedSet> {
+    let seeds: SeedSet = serde_json::from_value(saved_row["seeds"].clone()).ok()?;
     let last = seeds.ranges().last()?;
-    (last.end <= RUNS && seeds.len() < RUNS).then_some(seeds)
+    (last.end <= SEEDS_PER_ROW && seeds.len() < SEEDS_PER_ROW).then_some(seeds)
 }
 
 #[cfg(test)]
@@ -242,7 +243,7 @@ mod tests {
             let batch = lab.next_batch().expect("runs to be made");
             let given = crate::survey::run(&batch.document, batch.seeds.clone());
             match made {
-                // This batch is given back, as if the visitor had pressed Stop.
+                // This batch is given back, as if the user had pressed Stop.
                 4 => lab.give_back(batch),
                 _ => lab.take(&batch, &given.unwrap(), 30.0).unwrap(),
             }
@@ -277,7 +278,7 @@ mod tests {
         there.run_all();
         assert_eq!(
             (there.has_more(), there.progress()),
-            (false, (made, 2 * RUNS))
+            (false, (made, 2 * SEEDS_PER_ROW))
         );
         let next = there.next_batch().expect("more runs");
         assert!(!there.lines()[0].survey.seeds.contains(next.seeds.start));
@@ -285,7 +286,7 @@ mod tests {
 
     #[test]
     fn while_runs_are_made_a_link_names_a_round_number_of_them() {
-        let rounds = [0, 1, 3, 99, 721, 10_000].map(round);
+        let rounds = [0, 1, 3, 99, 721, 10_000].map(round_down);
         assert_eq!(rounds, [0, 1, 2, 50, 500, 10_000]);
     }
 
@@ -313,7 +314,8 @@ mod tests {
         let link =
             json!({ "version": 2, "fault": "nothing", "kept": kept, "base": story().document });
         let mut lab = opened(&pack(&link.to_string()));
-        let in_world = |lab: &Lab| Vec::from_iter(lab.lines().iter().map(|line| line.is_in_world));
+        let in_world =
+            |lab: &Lab| Vec::from_iter(lab.lines().iter().map(|line| line.is_in_environment));
         assert_eq!(
             lab.lines()[0].settings.document["network"]["distance_ms"],
             0

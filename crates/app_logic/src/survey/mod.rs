@@ -1,19 +1,20 @@
-//! Compares designs in one world: many runs of each, with the same network, the same workload and the same fault.
+//! The model of the page Compare: a table with one row for each *design*, which is a choice of replication settings.
 //!
-//! A lab has a line for each design. One of them is the current one: the page's store has its settings, so the panel can
-//! change them. The lab does not make the runs itself: the caller asks for a [`SeedBatch`] and brings the result.
+//! All designs run in the same *environment* (network, workload and fault) under many seeds, and a [`Survey`] has the statistics of
+//! each. One row is the current one: its scenario is open in the page's store, so the settings panel can change it.
+//! The table makes no runs itself: the caller asks for a [`SeedBatch`], has a worker run it, and passes the result back.
 
 mod control_names;
-mod dials;
+mod environment;
 mod faults;
-mod lines;
 mod link;
 mod names;
 mod real_systems;
+mod rows;
 mod settings;
+mod sliders;
 #[cfg(test)]
 mod tests;
-mod world;
 
 use std::iter;
 use std::ops::Range;
@@ -31,53 +32,53 @@ use crate::edit::story::without_narration;
 use crate::store::PageState;
 
 pub use control_names::control_name;
-pub use dials::WorldDial;
+use environment::Environment;
 pub use faults::WorldFault;
 pub use names::Design;
-pub use settings::{Note, settings};
-use world::World;
+pub use settings::{SettingsSummary, settings};
+pub use sliders::WorldDial;
 
 /// How many designs can be compared.
-pub const LINES_MAX: usize = 6;
-/// The number of seeds for each line.
-pub const RUNS: u64 = 10_000;
-/// The runs after a change, until the visitor asks for more. They tell designs apart, and spare a phone's battery.
-const FIRST_RUNS: u64 = 1_000;
+pub const ROWS_MAX: usize = 6;
+/// The number of seeds for each row, once the user has asked for all of them.
+pub const SEEDS_PER_ROW: u64 = 10_000;
+/// The number of seeds after a change, until the user asks for more. They tell designs apart, and spare a phone's battery.
+const INITIAL_SEED_COUNT: u64 = 1_000;
 /// How long a batch should take. After each batch, the page draws the new results.
 const BATCH_MS: f64 = 100.0;
-/// These fields do not change what a survey finds: it has seeds of its own, and needs no story.
-const WITHOUT_EFFECT: [&str; 4] = ["seed", "story", "narration", "expect"];
+/// The fields that don't change what a survey finds: it has seeds of its own, and needs no story.
+const IGNORED_FIELDS: [&str; 4] = ["seed", "story", "narration", "expect"];
 
-/// A design, and the results of many runs with it.
+/// A row of the table: a design, and the results of many runs with it.
 pub struct Line {
-    /// Its number, which no other line has ever had. It changes when the runs start again.
+    /// An ID that no other row has ever had. It changes when the row's runs start again.
     pub id: u32,
-    /// Its name.
+    /// The untranslated name, which goes into links and is compared with the names of presets.
     pub name: String,
-    /// The name as it is shown. Only `name` is put into a link, or compared with the name of a preset.
+    /// The name as it is shown.
     pub label: String,
-    /// Whether the visitor has typed its name. Then no change of its settings changes that.
-    is_named: bool,
+    /// Whether the user has typed the name. Otherwise it follows the settings.
+    has_custom_name: bool,
     /// The real system that has these settings, if there is one.
     pub preset: Option<Preset>,
-    /// What to say if its preset does not count as measured.
+    /// A caveat to show if the preset does not count as measured.
     pub caveat: Option<String>,
     /// The promises that the real system can break in a way that the model leaves out.
     beyond_the_model: Vec<Promise>,
-    /// The settings that the visitor chose.
+    /// The design as the user chose it: a scenario without the added fault.
     settings: Arc<Scenario>,
-    /// The name and the settings before the panel changed them.
+    /// The name and the settings before the panel changed them. The name says what differs from these.
     origin: (String, Arc<Scenario>),
-    /// Whether the settings are in the lab's world. Those of an old link may not be.
-    is_in_world: bool,
-    /// The scenario that is run: the settings, with the fault of the world.
+    /// Whether the settings have the table's environment. Those of an old link may not.
+    is_in_environment: bool,
+    /// The scenario that is run: the settings, plus the added fault.
     pub scenario: Arc<Scenario>,
     /// The results so far.
     pub survey: Survey,
     /// The seeds that are in no batch yet, in order.
-    left: Vec<Range<u64>>,
-    /// The seeds to run first. The others follow only if the visitor asks for more.
-    first: Option<SeedSet>,
+    pending_seeds: Vec<Range<u64>>,
+    /// The seeds to run until the user asks for more. `None` if all are to be run.
+    initial_seeds: Option<SeedSet>,
     /// How long one run takes, once that is known.
     run_ms: Option<f64>,
 }
@@ -85,106 +86,106 @@ pub struct Line {
 /// Runs to be made: one scenario under some seeds.
 #[derive(Clone, Debug, PartialEq)]
 pub struct SeedBatch {
-    /// The line that they are for.
+    /// The ID of the table's row, or of the heat map's cell, that asks for the runs.
     pub line: u32,
     /// The scenario's document.
     pub document: String,
-    /// Their seeds.
+    /// The seeds to run.
     pub seeds: Range<u64>,
 }
 
-/// What the visitor has asked to see below the table.
+/// Which of the sections below the table the user has expanded.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Unfolded {
-    /// The curves and the figures.
+    /// The curves and the statistics.
     pub figures: bool,
-    /// Among these, the ones that few readers need.
+    /// Among the statistics, those that few readers need.
     pub details: bool,
-    /// What the figures assume.
+    /// What the statistics assume.
     pub assumptions: bool,
 }
 
-/// The designs that are compared.
+/// The table of the designs that are compared.
 #[derive(Default)]
 pub struct Lab {
     /// What is open below the table.
     pub unfolded: Unfolded,
-    lines: Vec<Line>,
-    /// The place of the current line.
+    rows: Vec<Line>,
+    /// The index of the current row.
     current: usize,
     next_id: u32,
     fault: WorldFault,
-    /// The scenario that presets are applied to. So a preset inherits nothing from the one that a line had before.
-    base: Option<Arc<Scenario>>,
-    /// The settings that the page's store has, as far as the lab knows.
-    in_store: Option<Arc<Scenario>>,
-    /// What all lines meet. `None` until there is a line.
-    world: Option<World>,
-    /// The design of the run that the visitor came from, as long as it is not in the table.
+    /// The scenario that presets are applied to. So a preset inherits nothing from the one that a row had before.
+    preset_base: Option<Arc<Scenario>>,
+    /// The scenario that is open in the page's store, as far as the table knows.
+    store_scenario: Option<Arc<Scenario>>,
+    /// The environment of all rows. `None` until there is a row.
+    environment: Option<Environment>,
+    /// The design of the run that the user came from, as long as it is not in the table.
     offered: Option<Design>,
-    /// Whether the visitor has changed the table.
+    /// Whether the user has changed the table.
     is_edited: bool,
     /// Whether the runs are still those that a link has named.
     is_from_link: bool,
-    /// Batches that were handed out and given back without a result.
-    given_back: Vec<SeedBatch>,
+    /// Batches that were handed out but not run, and have to be handed out again.
+    cancelled_batches: Vec<SeedBatch>,
 }
 
 impl Lab {
-    /// All lines, at most [`LINES_MAX`].
+    /// All rows, at most [`ROWS_MAX`].
     pub fn lines(&self) -> &[Line] {
-        &self.lines
+        &self.rows
     }
 
-    /// For each line, the promises that no run has broken, but that the real system can break.
+    /// For each row, the promises that no run has broken, but that the real system can break.
     pub fn unsure(&self) -> Vec<Vec<Promise>> {
-        let unsure = |line: &Line| scene::survey::unsure_in(&line.survey, &line.beyond_the_model);
-        self.lines.iter().map(unsure).collect()
+        let unsure = |row: &Line| scene::survey::unsure_in(&row.survey, &row.beyond_the_model);
+        self.rows.iter().map(unsure).collect()
     }
 
-    /// The place of the line that the panel changes.
+    /// The index of the row that the settings panel changes.
     pub fn current(&self) -> usize {
         self.current
     }
 
-    /// Whether the table is the visitor's own work, which a later visit should find again.
+    /// Whether the table is the user's own work, which a later visit should find again.
     pub fn is_own(&self) -> bool {
-        self.is_edited && self.lines.len() > 1
+        self.is_edited && self.rows.len() > 1
     }
 
-    /// Call this when the visitor has opened the table by its place in the site, and not by a link. `is_own` says that they made
-    /// it on an earlier visit. The design of the run that they have left is offered as a line.
-    pub fn welcome(&mut self, is_own: bool, left_run: Option<&PageState>) {
-        self.is_edited |= is_own;
+    /// Call this when the user opens the table from the site's navigation, and not by a link. `is_user_made` says that they made
+    /// it on an earlier visit. The design of the run that they have left is offered as a row.
+    pub fn welcome(&mut self, is_user_made: bool, previous_run: Option<&PageState>) {
+        self.is_edited |= is_user_made;
         self.is_from_link = false;
         self.offered = None;
-        if let Some(left_run) = left_run {
-            self.offer(Design::of(left_run));
+        if let Some(previous_run) = previous_run {
+            self.offer(Design::of(previous_run));
         }
     }
 
-    /// An empty lab for this scenario, which the store has. Results that are on their way can't be taken for its own.
-    fn emptied(&self, scenario: &Arc<Scenario>) -> Lab {
+    /// An empty table for the scenario that the store has. It continues the IDs, so results that are on their way match no row.
+    fn empty_for(&self, scenario: &Arc<Scenario>) -> Lab {
         Lab {
             next_id: self.next_id,
-            base: Some(Arc::clone(scenario)),
-            in_store: Some(Arc::clone(scenario)),
-            world: Some(World::of(scenario)),
+            preset_base: Some(Arc::clone(scenario)),
+            store_scenario: Some(Arc::clone(scenario)),
+            environment: Some(Environment::new(scenario)),
             ..Lab::default()
         }
     }
 
-    /// A line without runs. It makes the `first` ones, or all.
-    fn line(&mut self, settings: &Arc<Scenario>, name: &str, first: Option<SeedSet>) -> Line {
+    /// A row without results. It runs `seeds`, or all seeds if that is `None`.
+    fn new_row(&mut self, settings: &Arc<Scenario>, name: &str, seeds: Option<SeedSet>) -> Line {
         self.next_id += 1;
         self.is_from_link = false;
         let scenario = self.fault.added_to(settings);
         Line {
             id: self.next_id,
             name: name.to_owned(),
-            label: names::label_of(name),
-            is_named: false,
-            is_in_world: self.world().holds(settings),
+            label: names::translated_name(name),
+            has_custom_name: false,
+            is_in_environment: self.environment().contains(settings),
             caveat: RealSystem::caveat(settings),
             beyond_the_model: beyond_the_model(&scenario),
             preset: crate::scenario_changes::presets::unchanged_preset(&settings.document),
@@ -192,122 +193,134 @@ impl Lab {
             origin: (name.to_owned(), Arc::clone(settings)),
             survey: Survey::new(&scenario, Asked::all()),
             scenario,
-            left: match &first {
-                Some(first) => first.ranges().collect(),
-                None => iter::once(0..RUNS).collect(),
+            pending_seeds: match &seeds {
+                Some(seeds) => seeds.ranges().collect(),
+                None => iter::once(0..SEEDS_PER_ROW).collect(),
             },
-            first,
+            initial_seeds: seeds,
             run_ms: None,
         }
     }
 
-    /// Adds a line at the end.
-    fn push(&mut self, settings: &Arc<Scenario>, name: &str, first: Option<SeedSet>) {
-        let line = self.line(settings, name, first);
-        self.lines.push(line);
+    /// Adds a row at the end.
+    fn push(&mut self, settings: &Arc<Scenario>, name: &str, seeds: Option<SeedSet>) {
+        let row = self.new_row(settings, name, seeds);
+        self.rows.push(row);
     }
 
-    /// Starts the runs of a line again, with these settings.
-    fn start_again(&mut self, place: usize, settings: &Arc<Scenario>) {
-        let old = &self.lines[place];
+    /// Starts the runs of a row again, with these settings.
+    fn restart_row(&mut self, index: usize, settings: &Arc<Scenario>) {
+        let old = &self.rows[index];
         let (name, origin) = (old.name.clone(), old.origin.clone());
-        self.lines[place] = Line {
+        self.rows[index] = Line {
             label: old.label.clone(),
-            is_named: old.is_named,
+            has_custom_name: old.has_custom_name,
             origin,
-            ..self.line(settings, &name, first_runs())
+            ..self.new_row(settings, &name, initial_seeds())
         };
     }
 
     /// Whether more runs can be made than were asked for.
     pub fn has_more(&self) -> bool {
-        self.lines.iter().any(|line| line.first.is_some())
+        self.rows.iter().any(|row| row.initial_seeds.is_some())
     }
 
-    /// Makes all runs, and not only those that come first.
+    /// Queues all remaining seeds of each row, in addition to the initial ones.
     pub fn run_all(&mut self) {
-        for line in &mut self.lines {
-            let Some(first) = line.first.take() else {
+        for row in &mut self.rows {
+            let Some(initial) = row.initial_seeds.take() else {
                 continue;
             };
-            let mut from = 0;
-            for range in first.ranges() {
-                line.left
-                    .extend((from < range.start).then_some(from..range.start));
-                from = range.end;
+            let mut gap_start = 0;
+            for range in initial.ranges() {
+                row.pending_seeds
+                    .extend((gap_start < range.start).then_some(gap_start..range.start));
+                gap_start = range.end;
             }
-            line.left.extend((from < RUNS).then_some(from..RUNS));
+            row.pending_seeds
+                .extend((gap_start < SEEDS_PER_ROW).then_some(gap_start..SEEDS_PER_ROW));
         }
     }
 
-    /// The next batch, for the line that has the fewest runs so far.
+    /// The next batch, for the row that has the fewest runs so far.
     pub fn next_batch(&mut self) -> Option<SeedBatch> {
-        while let Some(batch) = self.given_back.pop() {
-            if self.lines.iter().any(|line| line.id == batch.line) {
+        while let Some(batch) = self.cancelled_batches.pop() {
+            if self.rows.iter().any(|row| row.id == batch.line) {
                 return Some(batch);
             }
         }
-        // All lines grow together. If several are equally far, this takes the last of them.
-        let lines = self.lines.iter_mut().filter(|line| !line.left.is_empty());
-        let begun = |line: &&mut Line| line.progress().1 - line.left.iter().map(count).sum::<u64>();
-        let line = lines.rev().min_by_key(begun)?;
+        // All rows grow together. If several are equally far, this takes the last of them.
+        let rows = self
+            .rows
+            .iter_mut()
+            .filter(|row| !row.pending_seeds.is_empty());
+        let seeds_handed_out = |row: &&mut Line| {
+            let (_, total) = row.progress();
+            total - row.pending_seeds.iter().map(seed_count).sum::<u64>()
+        };
+        let row = rows.rev().min_by_key(seeds_handed_out)?;
         // The first batch has a single run, and shows how long a run takes.
-        let fit = line
+        let runs_in_budget = row
             .run_ms
             .map_or(1.0, |run_ms| BATCH_MS / run_ms.max(0.001));
-        let next = &mut line.left[0];
+        let next = &mut row.pending_seeds[0];
         let from = next.start;
-        next.start += (fit as u64).clamp(1, count(next));
+        next.start += (runs_in_budget as u64).clamp(1, seed_count(next));
         let seeds = from..next.start;
-        line.left.retain(|left| !left.is_empty());
+        row.pending_seeds.retain(|range| !range.is_empty());
         Some(SeedBatch {
-            line: line.id,
-            document: line.scenario.document.to_string(),
+            line: row.id,
+            document: row.scenario.document.to_string(),
             seeds,
         })
     }
 
-    /// Takes back a batch that will not be run.
+    /// Cancels a batch that will not be run, so that it is handed out again.
     pub fn give_back(&mut self, batch: SeedBatch) {
-        self.given_back.push(batch);
+        self.cancelled_batches.push(batch);
     }
 
-    /// Takes the result of a batch, which took `took_ms`. If the line was removed, the result is dropped.
+    /// Records the survey of a batch, which took `took_ms`. If its row was removed or restarted, the survey is dropped.
     ///
     /// # Errors
-    /// If `given` is not the result of this batch.
-    pub fn take(&mut self, batch: &SeedBatch, given: &Survey, took_ms: f64) -> Result<(), String> {
-        let Some(line) = self.lines.iter_mut().find(|line| line.id == batch.line) else {
+    /// If `survey` is not the result of this batch.
+    pub fn take(&mut self, batch: &SeedBatch, survey: &Survey, took_ms: f64) -> Result<(), String> {
+        let Some(row) = self.rows.iter_mut().find(|row| row.id == batch.line) else {
             return Ok(());
         };
-        line.survey
-            .merge(given)
+        row.survey
+            .merge(survey)
             .map_err(|error| error.to_string())?;
-        line.run_ms = Some(took_ms / count(&batch.seeds) as f64);
+        row.run_ms = Some(took_ms / seed_count(&batch.seeds) as f64);
         Ok(())
     }
 
     /// The number of runs so far, and the number that there will be.
     pub fn progress(&self) -> (u64, u64) {
-        let both = self.lines.iter().map(Line::progress);
-        both.fold((0, 0), |all, line| (all.0 + line.0, all.1 + line.1))
+        let per_row = self.rows.iter().map(Line::progress);
+        per_row.fold((0, 0), |(done_sum, total_sum), (done, total)| {
+            (done_sum + done, total_sum + total)
+        })
     }
 
-    /// How many runs there are, in words. `goes_on` is whether more are being made.
-    pub fn status(&self, goes_on: bool) -> String {
+    /// The number of runs, as a text. `is_running` is whether more are being made.
+    pub fn status(&self, is_running: bool) -> String {
         let (made, of) = self.progress();
-        match (self.has_more() && self.is_from_link, made < of) {
-            (true, true) if goes_on => trn!(
-                of,
-                "{made} of the {of} run that the sender of this link had. Until then, the numbers can change.",
-                "{made} of the {of} runs that the sender of this link had. Until then, the numbers can change."
-            ),
-            (true, false) => trn!(
+        let is_repeating_link = self.has_more() && self.is_from_link;
+        if is_repeating_link && made >= of {
+            trn!(
                 made,
                 "{made} run, as the sender of this link had them",
                 "{made} runs, as the sender of this link had them"
-            ),
-            _ => trn!(made, "{made} run", "{made} runs"),
+            )
+        } else if is_repeating_link && is_running {
+            trn!(
+                of,
+                "{made} of the {of} run that the sender of this link had. Until then, the numbers can change.",
+                "{made} of the {of} runs that the sender of this link had. Until then, the numbers can change."
+            )
+        } else {
+            trn!(made, "{made} run", "{made} runs")
         }
     }
 }
@@ -315,41 +328,44 @@ impl Lab {
 impl Line {
     /// The number of runs so far, and the number that there will be.
     fn progress(&self) -> (u64, u64) {
-        let of = self.first.as_ref().map_or(RUNS, SeedSet::len);
-        (self.survey.seeds.len(), of)
+        let total = self
+            .initial_seeds
+            .as_ref()
+            .map_or(SEEDS_PER_ROW, SeedSet::len);
+        (self.survey.seeds.len(), total)
     }
 
-    /// The real system from whose preset its settings were made.
+    /// The real system from whose preset the settings were made.
     pub fn system(&self) -> Option<String> {
         Preset::of(&self.settings.document).map(|preset| preset.system)
     }
 
-    /// Whether its replicas lag behind a leader. Without one, the field for the lag is the delay of a message.
+    /// Whether the design's replicas lag behind a leader. Without one, the field for the lag is the delay of a message.
     pub fn has_lag(&self) -> bool {
         has_lag(&self.settings)
     }
 
-    /// Whether these runs are as long as those of another line.
+    /// Whether these runs are as long as those of another row.
     pub fn is_as_long(&self, other: &Line) -> bool {
         self.scenario.limits.time == other.scenario.limits.time
     }
 }
 
 /// Whether a survey finds the same for both scenarios, and they have the same title. Two rounds of the playground do.
-pub fn has_same_runs(one: &Scenario, other: &Scenario) -> bool {
-    let has_all_of = |other: &Scenario, one: &Scenario| {
-        let mut fields = one.document.as_object().into_iter().flatten();
+pub fn has_same_runs(a: &Scenario, b: &Scenario) -> bool {
+    let has_all_fields = |superset: &Scenario, subset: &Scenario| {
+        let mut fields = subset.document.as_object().into_iter().flatten();
         fields.all(|(name, value)| {
-            WITHOUT_EFFECT.contains(&name.as_str())
+            IGNORED_FIELDS.contains(&name.as_str())
                 || value.as_array().is_some_and(Vec::is_empty)
-                || other.document[name] == *value
+                || superset.document[name] == *value
         })
     };
-    has_all_of(one, other) && has_all_of(other, one)
+    has_all_fields(a, b) && has_all_fields(b, a)
 }
 
-/// A changed story no longer goes as it is told.
-fn without_words(changed: Arc<Scenario>) -> Arc<Scenario> {
+/// Removes the narration, which is no longer true of a changed story.
+fn unnarrated(changed: Arc<Scenario>) -> Arc<Scenario> {
     without_narration(&changed).map_or(changed, Arc::new)
 }
 
@@ -357,11 +373,11 @@ fn has_lag(scenario: &Scenario) -> bool {
     scenario.structure.kind != ProtocolKind::Leaderless
 }
 
-fn first_runs() -> Option<SeedSet> {
-    SeedSet::try_from(vec![(0, FIRST_RUNS)]).ok()
+fn initial_seeds() -> Option<SeedSet> {
+    SeedSet::try_from(vec![(0, INITIAL_SEED_COUNT)]).ok()
 }
 
-fn count(seeds: &Range<u64>) -> u64 {
+fn seed_count(seeds: &Range<u64>) -> u64 {
     seeds.end - seeds.start
 }
 

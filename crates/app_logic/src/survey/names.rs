@@ -1,4 +1,4 @@
-//! What designs are called: after their real system, and what has been changed in it.
+//! Names a *design* (a row on the page Compare) after its real system or story, and what has been changed: "Cassandra: W = 2".
 
 use std::sync::Arc;
 
@@ -11,35 +11,38 @@ use text::tr;
 use super::real_systems::SYSTEMS;
 use crate::knobs::setting_name;
 use crate::scenario_changes::presets::{on_its_kind, unchanged_preset};
-use crate::scenario_changes::reshape::{SYSTEM, transplanted};
+use crate::scenario_changes::reshape::{SYSTEM_FIELDS, transplanted};
 use crate::store::PageState;
 use crate::writing::story_of;
 
-/// The longest name of a line, in characters.
-pub(super) const NAME_CHARS: usize = 80;
+/// The longest name of a row, in characters.
+pub(super) const NAME_CHARS_MAX: usize = 80;
 
 /// The settings of a story or of the playground, with their name.
 #[derive(Clone)]
 pub struct Design {
-    /// Its name, as it is shown.
+    /// The name as it is shown.
     pub label: String,
+    /// The untranslated name.
     pub(super) name: String,
-    /// Its scenario, with the visitor's settings in force from the start.
+    /// The scenario, with the user's settings in force from the start.
     pub(super) scenario: Arc<Scenario>,
-    /// The name and the settings of what it was made from.
+    /// The name and the settings of the preset or story that the design was made from.
     pub(super) origin: (String, Arc<Scenario>),
-    /// Whether the visitor has chosen a system or changed a setting. The playground's mode and sliders don't count.
+    /// Whether the user has chosen a system or changed a setting. The playground's mode and sliders don't count.
     pub(super) is_changed: bool,
 }
 
 impl Design {
     /// The design of the open run.
-    pub fn of(store: &PageState) -> Self {
-        let settled = from_the_start(&store.scenario).ok();
-        let settled = settled.filter(|settled| settled.script.len() != store.scenario.script.len());
-        let scenario = settled.map_or_else(|| Arc::clone(&store.scenario), Arc::new);
-        let story = story_of(store);
-        let playground = store.run.playground.as_deref();
+    pub fn of(state: &PageState) -> Self {
+        // Changes of settings in the script are moved to the start, which shortens the script.
+        let from_start = from_the_start(&state.scenario).ok();
+        let from_start =
+            from_start.filter(|from_start| from_start.script.len() != state.scenario.script.len());
+        let scenario = from_start.map_or_else(|| Arc::clone(&state.scenario), Arc::new);
+        let story = story_of(state);
+        let playground = state.run.playground.as_deref();
         let (name, before) = match (Preset::of(&scenario.document), playground) {
             (Some(preset), _) if unchanged_preset(&scenario.document).is_some() => {
                 (preset.name, Arc::clone(&scenario))
@@ -53,7 +56,7 @@ impl Design {
             }
             (None, Some(playground)) => (playground.setup.subject(), Arc::clone(&scenario)),
             (None, None) => {
-                // The visitor's faults belong to the world.
+                // The user's faults belong to the environment.
                 let unchanged = transplanted(&story, &scenario);
                 (
                     story.title.clone(),
@@ -63,11 +66,11 @@ impl Design {
         };
         let is_changed = match playground {
             Some(playground) => !playground.extras.is_empty(),
-            None => transplanted(&scenario, &story).map_or(true, |own| differs(&own, &story)),
+            None => transplanted(&scenario, &story).map_or(true, |moved| differs(&moved, &story)),
         };
         Design {
             name: in_english(|| name_after_change(&name, &before, &scenario)),
-            label: name_after_change(&label_of(&name), &before, &scenario),
+            label: name_after_change(&translated_name(&name), &before, &scenario),
             origin: (name, before),
             scenario,
             is_changed,
@@ -75,28 +78,32 @@ impl Design {
     }
 }
 
-/// The name of a line for one kind of read.
-pub(super) fn reads_named(name: &str) -> String {
+/// The name of a row for one read path (a kind of read with its own staleness budget).
+pub(super) fn read_path_name(name: &str) -> String {
     tr!("reads of “{name}”", name = text::language::name(name))
 }
 
 /// The name of settings after a change: "Cassandra: W = 2". If that is too long, the change is cut short.
 pub(super) fn name_after_change(name: &str, before: &Scenario, after: &Scenario) -> String {
     let is_same = |part: &str| before.document.get(part) == after.document.get(part);
-    if SYSTEM.into_iter().chain(["regions"]).all(is_same) {
+    if SYSTEM_FIELDS.into_iter().chain(["regions"]).all(is_same) {
         return name.to_owned();
     }
     let change = setting_name(before, after);
     reworded(&tr!("{name}: {change}"), &|whole| {
-        if whole.chars().count() <= NAME_CHARS {
+        if whole.chars().count() <= NAME_CHARS_MAX {
             return whole.to_owned();
         }
-        whole.chars().take(NAME_CHARS - 1).chain(['…']).collect()
+        whole
+            .chars()
+            .take(NAME_CHARS_MAX - 1)
+            .chain(['…'])
+            .collect()
     })
 }
 
 /// The name of a design as it is shown. That of a real system or of a shipped story is translated.
-pub(super) fn label_of(name: &str) -> String {
+pub(super) fn translated_name(name: &str) -> String {
     let is_system = text::language::is_translating()
         && (SYSTEMS.iter().any(|(_, system)| *system == name)
             || presets().iter().any(|preset| preset.name == name));

@@ -1,4 +1,4 @@
-//! The comparison that "Compare" opens with: real systems with the same clients, and a crash in each run.
+//! The default table of the page Compare: four real systems with the same clients, and a crash in each run.
 
 use std::sync::Arc;
 
@@ -8,7 +8,7 @@ use text::msg;
 
 use super::{Lab, WorldFault};
 
-/// Their presets and names. Each of them pays another price.
+/// The preset ID and the name of each system. Each makes another trade-off.
 pub(super) const SYSTEMS: [(&str, &str); 4] = [
     ("postgresql", msg!("PostgreSQL, async")),
     ("postgresql-remote-apply", msg!("PostgreSQL, remote_apply")),
@@ -17,23 +17,23 @@ pub(super) const SYSTEMS: [(&str, &str); 4] = [
 ];
 
 impl Lab {
-    /// Starts the lab with real systems in this story, which the store has.
+    /// Replaces the table by these systems, running in `story`, which the page's store has.
     ///
     /// # Errors
     /// If a system does not fit the story. Then nothing changes.
     pub fn open_real_systems(&mut self, story: &Arc<Scenario>) -> Result<(), String> {
-        let mut lab = Lab {
+        let mut table = Lab {
             fault: WorldFault::Crash,
-            ..self.emptied(story)
+            ..self.empty_for(story)
         };
         let presets = presets();
         for (id, name) in SYSTEMS {
             let preset = presets.iter().find(|preset| preset.id == id);
             let preset = preset.expect("a test opens each of these presets");
-            let line = lab.line_of(preset, name)?;
-            lab.lines.push(line);
+            let row = table.preset_row(preset, name)?;
+            table.rows.push(row);
         }
-        *self = lab;
+        *self = table;
         Ok(())
     }
 }

@@ -1,4 +1,4 @@
-//! The settings behind the results, for readers who want to check or repeat them.
+//! Lists the settings behind the results of the page Compare, for readers who want to check or repeat them.
 
 use serde_json::Value as Json;
 use text::tr;
@@ -6,30 +6,30 @@ use text::tr;
 use super::Line;
 
 /// The parts of a scenario that are settings. The others tell its story, or say what happens.
-const SETTINGS: [&str; 7] = [
+const SETTING_SECTIONS: [&str; 7] = [
     "protocol", "network", "reads", "writes", "backups", "regions", "limits",
 ];
-/// The largest number of fields that are listed for a line.
+/// The largest number of fields that are listed for a row.
 const FIELDS_MAX: usize = 60;
 /// The longest value that is shown whole, in characters.
-const VALUE_CHARS: usize = 60;
+const VALUE_CHARS_MAX: usize = 60;
 
-/// Some settings, in words.
+/// The settings that all designs share, or those that only one has.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Note {
-    /// Which designs have them. `None` if there is only one.
+pub struct SettingsSummary {
+    /// Which designs have these settings. `None` if there is only one design.
     pub about: Option<String>,
-    /// The places and their values.
+    /// A list of `pointer=value`.
     pub words: String,
 }
 
 /// A field, as a JSON pointer, and its value.
 type Field = (String, String);
 
-/// The settings of these lines, by their places in a scenario: first those that all have, then those of each line. A star
-/// stands for all clients.
-pub fn settings(lines: &[Line]) -> Vec<Note> {
-    let all = lines.iter().map(|line| fields(&line.scenario.document));
+/// The settings of these rows, by their JSON pointers: first those that all rows share, then those of each row. A star in a
+/// pointer stands for all clients.
+pub fn settings(rows: &[Line]) -> Vec<SettingsSummary> {
+    let all = rows.iter().map(|row| fields(&row.scenario.document));
     let mut all: Vec<Vec<Field>> = all.collect();
     let Some((last, others)) = all.split_last_mut() else {
         return Vec::new();
@@ -45,31 +45,33 @@ pub fn settings(lines: &[Line]) -> Vec<Note> {
     for fields in others {
         fields.retain(|field| !shared.contains(field));
     }
-    let about_all = (lines.len() > 1).then(|| tr!("All designs").to_owned());
-    let about = lines.iter().map(|line| Some(line.label.clone()));
+    let about_all = (rows.len() > 1).then(|| tr!("All designs").to_owned());
+    let about = rows.iter().map(|row| Some(row.label.clone()));
     let named = [about_all].into_iter().chain(about);
-    let notes = named.zip([shared].into_iter().chain(all));
-    let notes = notes.filter(|(_, fields)| !fields.is_empty());
-    notes.map(|(about, fields)| note(about, fields)).collect()
+    let summaries = named.zip([shared].into_iter().chain(all));
+    let summaries = summaries.filter(|(_, fields)| !fields.is_empty());
+    summaries
+        .map(|(about, fields)| summary(about, fields))
+        .collect()
 }
 
-fn note(about: Option<String>, fields: Vec<Field>) -> Note {
-    let written = fields.into_iter().take(FIELDS_MAX);
-    let written = written.map(|(name, value)| format!("{name}={value}"));
-    Note {
+fn summary(about: Option<String>, fields: Vec<Field>) -> SettingsSummary {
+    let assignments = fields.into_iter().take(FIELDS_MAX);
+    let assignments = assignments.map(|(name, value)| format!("{name}={value}"));
+    SettingsSummary {
         about,
-        words: written.collect::<Vec<_>>().join(", "),
+        words: assignments.collect::<Vec<_>>().join(", "),
     }
 }
 
 fn fields(document: &Json) -> Vec<Field> {
     let mut fields = Vec::new();
-    for name in SETTINGS {
+    for name in SETTING_SECTIONS {
         if let Some(part) = document.get(name) {
             collect(part, format!("/{name}"), &mut fields);
         }
     }
-    // Most clients of a survey do the same, so they are told together.
+    // Most clients of a survey do the same, so they are listed together.
     let clients = document.get("clients").and_then(Json::as_array);
     for client in clients.into_iter().flatten() {
         if let Some(random) = client.get("random") {
@@ -92,25 +94,26 @@ fn collect(part: &Json, pointer: String, fields: &mut Vec<Field>) {
             }
         }
         Json::Array(parts) => {
-            let values: Vec<String> = parts.iter().map(in_words).collect();
-            add(pointer, &values.join(" "), fields);
+            let values: Vec<String> = parts.iter().map(value_text).collect();
+            add_field(pointer, &values.join(" "), fields);
         }
-        value => add(pointer, &in_words(value), fields),
+        value => add_field(pointer, &value_text(value), fields),
     }
 }
 
-fn in_words(value: &Json) -> String {
+fn value_text(value: &Json) -> String {
     value
         .as_str()
         .map_or_else(|| value.to_string(), str::to_owned)
 }
 
-fn add(pointer: String, value: &str, fields: &mut Vec<Field>) {
-    let mut short: String = value.chars().take(VALUE_CHARS).collect();
+/// Adds a field. If its pointer is listed already, another value is appended with "or".
+fn add_field(pointer: String, value: &str, fields: &mut Vec<Field>) {
+    let mut short: String = value.chars().take(VALUE_CHARS_MAX).collect();
     if short.len() < value.len() {
         short.push('…');
     }
-    match fields.iter_mut().find(|field| field.0 == pointer) {
+    match fields.iter_mut().find(|(known, _)| *known == pointer) {
         Some((_, values)) if values.split(" or ").any(|value| value == short) => {}
         Some((_, values)) => *values = format!("{values} or {short}"),
         None => fields.push((pointer, short)),
@@ -137,7 +140,7 @@ mod tests {
         beside(&mut lab, &[("/reads/policy", "leader".into()), reads]);
         lab.rename(1, "leader");
         let notes = settings(lab.lines());
-        let own = |about: &str, words: &str| Note {
+        let own = |about: &str, words: &str| SettingsSummary {
             about: Some(about.to_owned()),
             words: words.to_owned(),
         };
@@ -161,6 +164,6 @@ mod tests {
     fn long_values_are_cut() {
         let mut fields = Vec::new();
         collect(&Json::from("ü".repeat(90)), "/a".to_owned(), &mut fields);
-        assert_eq!(fields[0].1.chars().count(), VALUE_CHARS + 1);
+        assert_eq!(fields[0].1.chars().count(), VALUE_CHARS_MAX + 1);
     }
 }

@@ -33,13 +33,13 @@ fn arrive(lab: &mut Lab, scenario: &Arc<Scenario>) {
 
 /// Copies the last line, and changes the copy as the panel does.
 pub(super) fn beside(lab: &mut Lab, changes: &[(&str, Json)]) {
-    lab.copy(lab.lines.len() - 1);
+    lab.copy(lab.rows.len() - 1);
     change(lab, changes);
 }
 
 fn change(lab: &mut Lab, changes: &[(&str, Json)]) {
     lab.for_store();
-    let settings = lab.lines[lab.current]
+    let settings = lab.rows[lab.current]
         .settings
         .with_all(changes.iter().cloned());
     lab.follow(&Arc::new(settings.expect("they may be set")));
@@ -68,19 +68,19 @@ fn with(scenario: &Scenario, pointer: &str, value: Json) -> Arc<Scenario> {
 }
 
 fn names(lab: &Lab) -> Vec<&str> {
-    lab.lines.iter().map(|line| &*line.name).collect()
+    lab.rows.iter().map(|line| &*line.name).collect()
 }
 
 /// What each line has at this place of its scenario.
 fn all(lab: &Lab, place: &str) -> Json {
-    let documents = lab.lines.iter().map(|line| &line.scenario.document);
+    let documents = lab.rows.iter().map(|line| &line.scenario.document);
     documents.map(|it| it.pointer(place).cloned()).collect()
 }
 
 /// A few runs of each line.
 fn surveys(lab: &Lab, runs: u64) -> Vec<Survey> {
     let of = |line: &Line| run(&line.scenario.document.to_string(), 0..runs).expect("it is valid");
-    lab.lines.iter().map(of).collect()
+    lab.rows.iter().map(of).collect()
 }
 
 /// Makes up to `batches` batches, and returns the lines that they were for.
@@ -118,19 +118,19 @@ fn what_was_given_up_is_run_later_unless_its_settings_are_gone() {
     change(&mut lab, &[("/reads/policy", "leader".into())]);
     let given = run(&batch.document, batch.seeds.clone()).unwrap();
     assert_eq!(lab.take(&batch, &given, 1.0), Ok(()));
-    assert_eq!(lab.progress(), (0, FIRST_RUNS));
+    assert_eq!(lab.progress(), (0, INITIAL_SEED_COUNT));
     let next = lab.next_batch().expect("runs to be made");
-    assert_eq!(next.line, lab.lines[0].id);
+    assert_eq!(next.line, lab.rows[0].id);
     assert!(lab.take(&next, &given, 1.0).is_err());
 }
 
 #[test]
 fn the_real_systems_pay_different_prices_for_a_crash() {
     let lab = systems();
-    assert_eq!(lab.progress(), (0, 4 * FIRST_RUNS));
+    assert_eq!(lab.progress(), (0, 4 * INITIAL_SEED_COUNT));
     assert_eq!(lab.status(true), "0 runs");
     assert!(!lab.has_other_worlds());
-    assert!(lab.lines.iter().all(|line| line.preset.is_some()));
+    assert!(lab.rows.iter().all(|line| line.preset.is_some()));
     let surveys = surveys(&lab, 30);
     let board = scoreboard(&Vec::from_iter(&surveys), &names(&lab), &[]);
     let nones = board
@@ -198,19 +198,19 @@ fn surroundings(design: &Scenario) -> String {
 
 #[test]
 fn each_preset_meets_the_network_the_clients_and_the_faults_of_the_first_design() {
-    let spread = Scenario::from_document(Reshape::Regions(2, 3).of(&busy())).unwrap();
+    let spread = Scenario::from_document(Reshape::Regions(2, 3).apply_to(&busy())).unwrap();
     for story in [busy(), Arc::new(spread), shipped::one("leader-crash-async")] {
         let mut lab = alone(&story);
         lab.add().unwrap();
         lab.turn(WorldDial::Lag, 5);
         lab.turn(WorldDial::Writes, 3);
         let (first, before) = (
-            Arc::clone(&lab.lines[0].settings),
-            Arc::clone(&lab.lines[1].settings),
+            Arc::clone(&lab.rows[0].settings),
+            Arc::clone(&lab.rows[1].settings),
         );
         for preset in presets() {
             lab.choose(1, &preset).expect(&preset.id);
-            let line = &lab.lines[1];
+            let line = &lab.rows[1];
             assert_eq!(line.preset.as_ref().map(|it| &it.id), Some(&preset.id));
             assert_eq!(
                 surroundings(&line.settings),
@@ -229,7 +229,7 @@ fn each_preset_meets_the_network_the_clients_and_the_faults_of_the_first_design(
         // Nothing is left of the systems in between.
         lab.choose(1, &preset(before.preset_name().unwrap()))
             .unwrap();
-        assert!(has_same_runs(&lab.lines[1].settings, &before));
+        assert!(has_same_runs(&lab.rows[1].settings, &before));
     }
 }
 
@@ -255,14 +255,14 @@ fn the_sliders_change_each_line_that_has_their_setting() {
     let mut lab = systems();
     let written = |lab: &Lab| WorldDial::ALL.map(|dial| lab.dial(dial).map(|(_, words)| words));
     assert_eq!(written(&lab), [Some("100 ms".into()), Some("4".into())]);
-    let (leaderless, before) = (lab.lines[2].id, names(&lab).join("|"));
+    let (leaderless, before) = (lab.rows[2].id, names(&lab).join("|"));
     lab.turn(WorldDial::Lag, 5);
     let own = all(&systems(), "/network/replication_lag_ms")[2].clone();
     assert_eq!(
         all(&lab, "/network/replication_lag_ms"),
         json!([20, 20, own, 20])
     );
-    assert_eq!(lab.lines[2].id, leaderless);
+    assert_eq!(lab.rows[2].id, leaderless);
     lab.turn(WorldDial::Writes, 0);
     assert_eq!(
         all(&lab, "/clients/3/random/writes_per_s"),
@@ -271,16 +271,16 @@ fn the_sliders_change_each_line_that_has_their_setting() {
     assert_eq!(lab.dial(WorldDial::Writes), Some((0, "1".into())));
     assert_eq!(names(&lab).join("|"), before);
     assert_eq!(written(&alone(&story()))[1], None);
-    assert_eq!(written(&alone(&lab.lines[2].settings))[0], None);
+    assert_eq!(written(&alone(&lab.rows[2].settings))[0], None);
 }
 
 #[test]
 fn another_system_gets_the_regions_that_the_visitor_has_chosen() {
     let mut lab = systems();
-    let spread = Reshape::Regions(2, 3).of(&lab.lines[0].settings);
+    let spread = Reshape::Regions(2, 3).apply_to(&lab.rows[0].settings);
     lab.follow(&Arc::new(Scenario::from_document(spread).unwrap()));
     lab.choose(1, &preset("cassandra-local-quorum")).unwrap();
-    let structure = &lab.lines[1].settings.structure;
+    let structure = &lab.rows[1].settings.structure;
     assert_eq!((structure.regions, structure.nodes), (2, 6));
 }
 
@@ -301,7 +301,7 @@ fn a_fault_is_late_if_nobody_reads_or_writes_after_it() {
 fn a_design_that_is_changed_here_no_longer_tells_its_story() {
     let mut lab = alone(&story());
     lab.add().unwrap();
-    let told = |lab: &Lab| [0, 1].map(|place| lab.lines[place].scenario.is_narrated());
+    let told = |lab: &Lab| [0, 1].map(|place| lab.rows[place].scenario.is_narrated());
     assert_eq!(told(&lab), [true, false]);
     lab.turn(WorldDial::Lag, 5);
     assert_eq!(told(&lab), [false, false]);
@@ -311,7 +311,7 @@ fn a_design_that_is_changed_here_no_longer_tells_its_story() {
 fn a_client_keeps_its_share_of_the_writes() {
     let mut lab = alone(&with(&busy(), "/clients/0/random/writes_per_s", 0.into()));
     lab.turn(WorldDial::Writes, 5);
-    let rates = lab.lines[0].scenario.settings.rates.iter();
+    let rates = lab.rows[0].scenario.settings.rates.iter();
     let rates = Vec::from_iter(rates.map(|it| it.writes_per_s));
     assert_eq!(rates, [0.0, 6.667, 6.667, 6.667]);
     assert_eq!(lab.dial(WorldDial::Writes), Some((5, "20".into())));
@@ -319,7 +319,7 @@ fn a_client_keeps_its_share_of_the_writes() {
 
 #[test]
 fn a_system_with_a_leader_gets_the_lag_even_if_the_first_design_had_none() {
-    let mut lab = alone(&systems().lines[2].settings);
+    let mut lab = alone(&systems().rows[2].settings);
     lab.add().unwrap();
     lab.turn(WorldDial::Lag, 5);
     lab.add().unwrap();
@@ -367,7 +367,7 @@ fn another_kind_in_the_panel_stays_in_the_world() {
     let mut lab = systems();
     let before = lab.conditions();
     lab.for_store();
-    let many = Reshape::Kind(ProtocolKind::MultiLeader).of(&lab.lines[0].settings);
+    let many = Reshape::Kind(ProtocolKind::MultiLeader).apply_to(&lab.rows[0].settings);
     lab.follow(&Arc::new(Scenario::from_document(many).unwrap()));
     assert_eq!((lab.conditions(), names(&lab)[0]), (before, "many leaders"));
     assert_eq!(
@@ -387,7 +387,7 @@ fn the_figures_of_another_story_take_along_only_lines_that_the_visitor_has_chose
     assert!(lab.unfolded.figures && !lab.is_own());
     lab.add().unwrap();
     arrive(&mut lab, &with(&busy(), "/reads/policy", "sticky".into()));
-    assert_eq!((lab.lines.len(), lab.current), (3, 2));
+    assert_eq!((lab.rows.len(), lab.current), (3, 2));
     assert!(lab.is_own() && !lab.has_other_worlds());
     assert_eq!(all(&lab, "/clients/3/name"), json!(vec!["Dan"; 3]));
 }
@@ -408,7 +408,7 @@ fn a_design_from_a_story_or_the_playground_becomes_a_line_under_its_systems_name
         let mut lab = systems();
         let conditions = lab.conditions();
         lab.offer(Design::of(&start));
-        assert_eq!((lab.lines.len(), lab.offered().is_some()), (4, true));
+        assert_eq!((lab.rows.len(), lab.offered().is_some()), (4, true));
 
         let kafka = play_transition(apply_preset(&start, &preset("kafka-acks-1"), scope).unwrap());
         assert_eq!(Design::of(&kafka).label, "Kafka, acks=1");
@@ -434,7 +434,7 @@ fn a_full_table_drops_no_line_for_a_new_design() {
     assert!(lab.accept_offer().is_err());
     assert_eq!(names(&lab).join("|"), before);
     lab.remove(0);
-    assert_eq!((lab.accept_offer(), lab.lines.len()), (Ok(()), LINES_MAX));
+    assert_eq!((lab.accept_offer(), lab.rows.len()), (Ok(()), ROWS_MAX));
 }
 
 #[test]
@@ -443,7 +443,7 @@ fn undo_never_reaches_the_settings_of_another_design() {
 
     let mut state =
         PageState::open(busy(), 1, "".into()).after(crate::store::Intent::ShowSurvey(true));
-    for line in &systems().lines[..2] {
+    for line in &systems().rows[..2] {
         state = select_design(&state, Scenario::clone(&line.settings))
             .apply(&state)
             .state;
@@ -461,7 +461,7 @@ fn undo_never_reaches_the_settings_of_another_design() {
 #[test]
 fn the_panel_changes_the_current_line_in_its_place_and_its_name_says_how() {
     let mut lab = systems();
-    let ids = |lab: &Lab| Vec::from_iter(lab.lines.iter().map(|line| line.id));
+    let ids = |lab: &Lab| Vec::from_iter(lab.rows.iter().map(|line| line.id));
     let before = ids(&lab);
     lab.take_up(2);
     let opened = lab.for_store().expect("the store has the story");
@@ -473,7 +473,7 @@ fn the_panel_changes_the_current_line_in_its_place_and_its_name_says_how() {
         "{:?}",
         names(&lab)
     );
-    assert_eq!(lab.lines[2].preset, None);
+    assert_eq!(lab.rows[2].preset, None);
     let is_new = ids(&lab)
         .into_iter()
         .zip(before)
@@ -481,7 +481,7 @@ fn the_panel_changes_the_current_line_in_its_place_and_its_name_says_how() {
     assert_eq!(Vec::from_iter(is_new), [false, false, true, false]);
     lab.follow(&opened);
     assert_eq!(names(&lab)[2], "Cassandra, QUORUM");
-    let etcd = Arc::clone(&lab.lines[3].settings);
+    let etcd = Arc::clone(&lab.rows[3].settings);
     lab.follow(&etcd);
     assert_eq!(names(&lab)[2], preset("etcd").name);
 }
@@ -493,11 +493,11 @@ fn the_current_line_stays_the_current_one_while_others_come_and_go() {
     for _ in 0..4 {
         lab.add().unwrap();
     }
-    assert_eq!(lab.lines.len(), LINES_MAX);
+    assert_eq!(lab.rows.len(), ROWS_MAX);
     lab.remove(0);
     assert_eq!(names(&lab)[lab.current], "Cassandra, QUORUM");
-    for _ in 0..LINES_MAX {
-        lab.remove(lab.lines.len() - 1);
+    for _ in 0..ROWS_MAX {
+        lab.remove(lab.rows.len() - 1);
     }
     assert_eq!(
         (names(&lab), lab.current),
@@ -510,14 +510,14 @@ fn a_fault_is_part_of_every_run_until_it_is_taken_back() {
     let mut lab = alone(&story());
     work(&mut lab, 1);
     lab.fail(WorldFault::Crash);
-    assert_eq!(lab.lines[0].survey.seeds.len(), 0);
+    assert_eq!(lab.rows[0].survey.seeds.len(), 0);
     let half_us = story().limits.time.0 / 2;
-    let has = |lab: &Lab, us| lab.lines[0].scenario.script.iter().any(|it| it.at.0 == us);
+    let has = |lab: &Lab, us| lab.rows[0].scenario.script.iter().any(|it| it.at.0 == us);
     assert!(has(&lab, half_us));
     // A file of these settings has the crash too.
     let saved = lab.with_fault().expect("a crash").to_text();
     let opened = Scenario::from_bytes(saved.as_bytes()).expect("a scenario");
-    assert_eq!(opened.document, lab.lines[0].scenario.document);
+    assert_eq!(opened.document, lab.rows[0].scenario.document);
     // An event that the visitor adds after the crash still happens.
     let cut = story().with_intervention(SimTime(half_us + 500_000), json!({ "cut": "F1" }));
     lab.follow(&Arc::new(cut.expect("it may be cut")));
@@ -546,11 +546,11 @@ fn a_run_that_was_shown_leads_back_to_its_line_with_a_single_fault() {
         let mut lab = systems();
         lab.fail(fault);
         let (id, shown) = (
-            lab.lines[3].id,
-            with(&lab.lines[3].scenario, "/seed", 11.into()),
+            lab.rows[3].id,
+            with(&lab.rows[3].scenario, "/seed", 11.into()),
         );
         arrive(&mut lab, &shown);
-        assert_eq!((lab.lines.len(), lab.lines[lab.current].id), (4, id));
+        assert_eq!((lab.rows.len(), lab.rows[lab.current].id), (4, id));
         assert_eq!(lab.for_store().map(|it| it.script.len()), Some(0));
 
         // The visitor may have changed that run, even how long a failover takes.
@@ -558,8 +558,8 @@ fn a_run_that_was_shown_leads_back_to_its_line_with_a_single_fault() {
             &mut lab,
             &with(&shown, "/protocol/failure_timeout_ms", 9000.into()),
         );
-        assert_eq!(lab.lines[4].scenario.script.len(), entries);
-        assert_eq!(lab.lines[4].settings.limits.time, busy().limits.time);
+        assert_eq!(lab.rows[4].scenario.script.len(), entries);
+        assert_eq!(lab.rows[4].settings.limits.time, busy().limits.time);
     }
 }
 

@@ -20,45 +20,45 @@ use crate::texts::words::over;
 /// The shortest time between two announcements while time runs, in milliseconds.
 const THROTTLE_MS: f64 = 1_000.0;
 
-/// Chooses what a screen reader hears of the wrong reads of live traffic: each of them once. The headline tells of lost writes.
+/// Chooses which wrong reads of live traffic a screen reader speaks: each of them once. Lost writes are in the headline instead.
 #[derive(Default)]
 pub struct ViolationAnnouncer {
     /// The run, and the index of its first violation that may still be spoken.
     next: Option<(Generation, usize)>,
-    news: Vec<(usize, String)>,
+    /// The violations that were spoken last: the index and the text of each.
+    spoken: Vec<(usize, String)>,
 }
 
 impl ViolationAnnouncer {
-    /// The violations that were spoken last, each with its index. They change only if `lit` has one that was not spoken yet.
+    /// The violations to speak, each with its index. The list changes only if `visible` has one that was not spoken yet.
     pub fn news(
         &mut self,
-        store: &PageState,
+        state: &PageState,
         (run, index): (&dyn Run, &SceneIndex),
-        lit: &[Harm],
+        visible: &[Harm],
     ) -> &Vec<(usize, String)> {
-        let known = self
+        let resumed = self
             .next
-            .filter(|(generation, _)| *generation == store.generation);
-        if known.is_none() {
-            self.news.clear();
+            .filter(|(generation, _)| *generation == state.generation);
+        if resumed.is_none() {
+            self.spoken.clear();
         }
-        // What a new run has in its past is no news.
-        let next = known.map_or_else(|| violation_count_until(run, run.now()), |(_, next)| next);
-        let is_news =
-            |harm: &&Harm| harm.violation >= next && READ_PROMISES.contains(&harm.promise);
-        let words = |harm: &Harm| {
+        // Violations that a new run has before its cursor are not spoken.
+        let next = resumed.map_or_else(|| violation_count_until(run, run.now()), |(_, next)| next);
+        let is_new = |harm: &&Harm| harm.violation >= next && READ_PROMISES.contains(&harm.promise);
+        let describe = |harm: &Harm| {
             let (name, value) = (tr(harm.promise.title()), harm.words(run, index));
             (harm.violation, tr!("{name}: {value}"))
         };
-        let news = Vec::from_iter(lit.iter().filter(is_news).map(words));
+        let new_violations = Vec::from_iter(visible.iter().filter(is_new).map(describe));
         self.next = Some((
-            store.generation,
-            news.last().map_or(next, |(last, _)| last + 1),
+            state.generation,
+            new_violations.last().map_or(next, |(last, _)| last + 1),
         ));
-        if !news.is_empty() {
-            self.news = news;
+        if !new_violations.is_empty() {
+            self.spoken = new_violations;
         }
-        &self.news
+        &self.spoken
     }
 }
 
@@ -68,7 +68,7 @@ pub struct Situation<'a> {
     pub store: &'a PageState,
     /// The run, at its cursor.
     pub run: &'a dyn Run,
-    /// The index of its trace.
+    /// The index of the run's trace.
     pub index: &'a SceneIndex,
     /// The violation that is highlighted.
     pub lit: Option<&'a Violation>,
@@ -81,92 +81,93 @@ pub struct Situation<'a> {
 /// Chooses the text of the live region. It remembers what it announced last, so that nothing is read twice.
 #[derive(Default)]
 pub struct Announcer {
-    /// The run that it was about; `None` if nothing was announced yet.
-    run_id: Option<Generation>,
-    /// When it was announced, in milliseconds.
+    /// The run of the last announcement. `None` if nothing was announced yet.
+    generation: Option<Generation>,
+    /// The wall-clock time of the last announcement.
     at_ms: f64,
     /// The last record that was announced.
     last_record: Option<Seq>,
     /// The announcement of that record, or of the change to another run.
-    words: String,
+    text: String,
     /// The narrator's last line.
     narration: Option<String>,
-    /// The narrator's last line, if it is read before `words`.
+    /// The narrator's last line, if it is read before `text`.
     narration_prefix: String,
     /// Whether the last announcement only said that there is another run.
     is_run_change: bool,
 }
 
 impl Announcer {
-    /// The words to announce now. While time runs, events are skipped if there is no time for them, but broken promises
-    /// never are. `beside` returns what was broken in the second of two runs.
+    /// The text to announce. While the run plays, events are skipped if there is no time for them, but violations never are.
+    /// `second_run_text` describes the violation in the second of two runs.
     pub fn words(
         &mut self,
-        situation: &Situation<'_>,
-        beside: impl FnOnce() -> Option<String>,
+        input: &Situation<'_>,
+        second_run_text: impl FnOnce() -> Option<String>,
     ) -> String {
-        self.reset_if_run_changed(situation);
-        self.announce_new_events(situation);
-        let Situation { store, lit, .. } = situation;
-        let has_paused = store.playback == Playback::Paused(Some(StopReason::Violation));
+        self.reset_if_run_changed(input);
+        self.announce_new_events(input);
+        let state = input.store;
+        let has_paused = state.playback == Playback::Paused(Some(StopReason::Violation));
         let paused = if has_paused { tr!("Paused.") } else { "" };
-        let run_change = if self.is_run_change { &*self.words } else { "" };
-        let words = match (lit, situation.over.filter(|_| !store.can_pause())) {
-            (Some(lit), _) => sentences(&[run_change, paused, &describe_violation(lit)]),
-            (None, Some(end)) => sentences(&[
-                run_change,
-                over(end),
-                &narration::verdict_words(situation.run),
-            ]),
-            (None, None) if has_paused => sentences(&[paused, &beside().unwrap_or_default()]),
-            (None, None) => self.words.clone(),
+        let run_change = if self.is_run_change { &*self.text } else { "" };
+        let text = if let Some(violation) = input.lit {
+            sentences(&[run_change, paused, &describe_violation(violation)])
+        } else if let Some(end) = input.over
+            && !state.can_pause()
+        {
+            sentences(&[run_change, over(end), &narration::verdict_words(input.run)])
+        } else if has_paused {
+            sentences(&[paused, &second_run_text().unwrap_or_default()])
+        } else {
+            self.text.clone()
         };
-        sentences(&[&*self.narration_prefix, &words])
+        sentences(&[&*self.narration_prefix, &text])
             .trim()
             .to_owned()
     }
 
     /// Starts again if there is another run. The first run of the page is not announced.
-    fn reset_if_run_changed(&mut self, situation: &Situation<'_>) {
-        let Situation { store, run, .. } = situation;
-        if self.run_id == Some(store.generation) {
+    fn reset_if_run_changed(&mut self, input: &Situation<'_>) {
+        let (state, run) = (input.store, input.run);
+        if self.generation == Some(state.generation) {
             return;
         }
-        let is_first = self.run_id.is_none();
-        let words = match store.notice.text() {
+        let is_first = self.generation.is_none();
+        let text = match state.notice.text() {
             _ if is_first => String::new(),
             Some(notice) => notice,
             // Nobody has asked for the next round, and it looks like the one before.
-            None if store.is_playground() && store.branches.count() == 1 => String::new(),
+            None if state.is_playground() && state.branches.count() == 1 => String::new(),
             None => tr!(
                 "{story}: {run}.",
-                story = title(&store.scenario.title),
-                run = store.branches.current().name
+                story = title(&state.scenario.title),
+                run = state.branches.current().name
             ),
         };
         *self = Announcer {
-            run_id: Some(store.generation),
-            words,
+            generation: Some(state.generation),
+            text,
             is_run_change: !is_first,
             ..Announcer::default()
         };
-        // Earlier events are not announced. An event at the cursor is, because the visitor has just caused it.
-        if let Some((last_record, words)) = narration::foremost_event(*run, situation.index, None) {
+        // Earlier events are not announced. An event at the cursor is, because the user has just caused it.
+        if let Some((last_record, text)) = narration::foremost_event(run, input.index, None) {
             let at = run
                 .records()
                 .get(last_record.index())
                 .map(|record| record.at);
             self.last_record = Some(last_record);
             if at.is_some_and(|at| at.0 > 0 && at == run.now()) {
-                self.words = sentences(&[&*self.words, &words]);
+                self.text = sentences(&[&*self.text, &text]);
             }
         }
     }
 
     /// Adds what has happened since the last announcement, if enough time has passed.
-    fn announce_new_events(&mut self, situation: &Situation<'_>) {
-        let Situation { store, run, .. } = situation;
-        if store.playback.is_playing() && situation.now_ms - self.at_ms < THROTTLE_MS {
+    fn announce_new_events(&mut self, input: &Situation<'_>) {
+        let (state, run) = (input.store, input.run);
+        if state.playback.is_playing() && input.now_ms - self.at_ms < THROTTLE_MS {
             return;
         }
         // After a step back, the last event before the cursor is announced.
@@ -174,10 +175,10 @@ impl Announcer {
             let record = run.records().get(last_record.index());
             record.is_some_and(|record| record.at <= run.now())
         });
-        let new_event = narration::foremost_event(*run, situation.index, since);
-        // Visitors who move the cursor by hand hear what happens there, without the story.
-        let is_played = store.playback.is_playing() || store.playback.stop_reason().is_some();
-        let narration = is_played.then(|| narration_at_cursor(situation)).flatten();
+        let new_event = narration::foremost_event(run, input.index, since);
+        // Users who move the cursor by hand hear what happens there, without the story.
+        let is_played = state.playback.is_playing() || state.playback.stop_reason().is_some();
+        let narration = is_played.then(|| narration_at_cursor(input)).flatten();
         let is_new_narration = narration.is_some() && narration != self.narration;
         if is_new_narration {
             self.narration_prefix = narration.clone().unwrap_or_default();
@@ -186,17 +187,16 @@ impl Announcer {
             self.narration_prefix.clear();
         }
         match new_event {
-            Some((last_record, words)) => {
-                (self.at_ms, self.last_record, self.words) =
-                    (situation.now_ms, Some(last_record), words);
+            Some((last_record, text)) => {
+                (self.at_ms, self.last_record, self.text) = (input.now_ms, Some(last_record), text);
                 self.is_run_change = false;
             }
             None if since.is_none() && self.last_record.is_some() => {
-                (self.last_record, self.words) = (None, tr!("At the start.").to_owned());
+                (self.last_record, self.text) = (None, tr!("At the start.").to_owned());
             }
-            // The words before the new line are not repeated.
+            // The text before the new line is not repeated.
             None if is_new_narration => {
-                (self.at_ms, self.words) = (situation.now_ms, String::new());
+                (self.at_ms, self.text) = (input.now_ms, String::new());
                 self.is_run_change = false;
             }
             None => {}
@@ -205,12 +205,12 @@ impl Announcer {
 }
 
 /// The narrator's line at the cursor; `None` if this run has no narrator.
-fn narration_at_cursor(situation: &Situation<'_>) -> Option<String> {
-    let lines = narration::all_lines(situation.run, situation.index);
+fn narration_at_cursor(input: &Situation<'_>) -> Option<String> {
+    let lines = narration::all_lines(input.run, input.index);
     // The caption begins with its first sentence, and may add a full stop.
-    let caption = narration::caption(situation.run, situation.index, situation.lit);
+    let caption = narration::caption(input.run, input.index, input.lit);
     let first = caption.headline.trim_end_matches(['.', '。']);
-    let story = story_text(&situation.store.scenario.story);
+    let story = story_text(&input.store.scenario.story);
     let mut all = lines.into_iter().chain([story]);
     let spoken = all.find(|line| !first.is_empty() && line.starts_with(first));
     spoken.map(str::to_owned)

@@ -1,4 +1,4 @@
-//! The texts of the help: what visitors can do, what the signs on the stage and the time line mean, and what the keys do.
+//! The texts of the help: what users can do, what the symbols on the stage and the timeline mean, and the keyboard shortcuts.
 //!
 //! They are English, and are translated where they are shown.
 
@@ -6,7 +6,7 @@ use playback::marks::MarkShape;
 use scene::stage::CellState;
 use text::msg;
 
-/// What visitors can do.
+/// What users can do.
 pub const THINGS_TO_DO: [&str; 4] = [
     msg!("Change a setting, and the run changes at once."),
     msg!("Tap a copy to crash it, a wire to cut it, or a person to write and read."),
@@ -65,7 +65,7 @@ pub const MORE_KEYS: [(&str, &str); 10] = [
     ("?", msg!("open this help")),
 ];
 
-/// A cell of a log, what it looks like, and what it means.
+/// The legend for the cells of a log: the state, its name, and its meaning.
 pub const CELLS: [(CellState, &str, &str); 6] = [
     (
         CellState::Filled,
@@ -108,7 +108,7 @@ pub const CROSS: &str =
 /// What a cylinder means.
 pub const COPY: &str = msg!("A copy of the data. It has the colour of its value.");
 
-/// The classes of a replica that mark leaders, what they look like, and what they mean.
+/// The legend for the crowns of leaders: the CSS classes, a name, and the meaning.
 pub const CROWNS: [(&str, &str, &str); 2] = [
     (
         "node crowned",
@@ -124,7 +124,7 @@ pub const CROWNS: [(&str, &str, &str); 2] = [
     ),
 ];
 
-/// A mark of the time line, what it looks like, how far up it has to be moved to be centred, and what it means.
+/// The legend for the timeline's marks: the shape, its name, how far up it must be moved to be centred, and its meaning.
 pub const MARKS: [(MarkShape, &str, f64, &str); 5] = [
     (
         MarkShape::Violation,

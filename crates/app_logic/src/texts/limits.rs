@@ -1,18 +1,18 @@
-//! What the simulation leaves out, for the page that says so.
+//! The content of the page Limits, which lists what the simulation leaves out.
 
-/// Something that is left out.
+/// An aspect of real systems that the simulation leaves out.
 pub struct Omission {
-    /// What it is called.
+    /// The heading.
     pub what: &'static str,
-    /// What there is not.
+    /// What exactly is missing.
     pub left_out: &'static str,
-    /// Why somebody may miss it.
+    /// Why it matters in real systems.
     pub matters: &'static str,
     /// What the simulation does instead.
     pub instead: &'static str,
 }
 
-/// All of it, by what it belongs to.
+/// All omissions, grouped by topic.
 pub const LIMITS: &[(&str, &[Omission])] = &[
     (
         "Data",

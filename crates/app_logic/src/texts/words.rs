@@ -1,9 +1,9 @@
-//! The page's words for the end of a run.
+//! The message at the end of a run.
 
 use replication::run::End;
 use text::tr;
 
-/// Why a run is over.
+/// A sentence that says why a run is over.
 pub fn over(end: End) -> &'static str {
     match end {
         End::Time => tr!("The run is over: its time is up."),

@@ -1,4 +1,4 @@
-//! Places in the JSON that an author has typed, with its comments and its layout.
+//! Finds and edits byte ranges in a scenario's JSON source, keeping its comments and layout.
 //!
 //! The scenario's reader has accepted the syntax of each text before it is parsed here, so its depth is limited.
 
@@ -22,11 +22,13 @@ fn parse(text: &str) -> Option<Value<'_>> {
 
 /// The entries of the list in a field of an object.
 fn list<'a>(object: &'a Value<'a>, field: &str) -> &'a [Value<'a>] {
-    let list = object.as_object().and_then(|it| it.get_array(field));
+    let list = object
+        .as_object()
+        .and_then(|object| object.get_array(field));
     list.map_or(&[], |list| &list.elements)
 }
 
-/// The reader's error, at its place.
+/// Locates the reader's error in the text.
 pub fn error(text: &str, error: &ScenarioError) -> Problem {
     let message = error.to_string();
     if !error.pointer.is_empty() {
@@ -41,11 +43,22 @@ pub fn error(text: &str, error: &ScenarioError) -> Problem {
     }
 }
 
-/// The warnings, at their places.
-pub fn warnings(text: &str, all: &[Warning]) -> Vec<Problem> {
-    let root = all.first().and_then(|_| parse(text));
-    let placed = |it: &Warning| problem(text, root.as_ref(), &it.pointer, it.to_string(), false);
-    all.iter().map(placed).collect()
+/// Locates warnings in the text.
+pub fn warnings(text: &str, warnings: &[Warning]) -> Vec<Problem> {
+    if warnings.is_empty() {
+        return Vec::new();
+    }
+    let root = parse(text);
+    let locate = |warning: &Warning| {
+        problem(
+            text,
+            root.as_ref(),
+            &warning.pointer,
+            warning.to_string(),
+            false,
+        )
+    };
+    warnings.iter().map(locate).collect()
 }
 
 fn problem(
@@ -55,12 +68,12 @@ fn problem(
     message: String,
     is_error: bool,
 ) -> Problem {
-    let whole = root.map_or(0..0, |root| span_of(root, pointer));
+    let span = root.map_or(0..0, |root| span_of(root, pointer));
     // Of a long list or object, only the first line is marked.
-    let first = text[whole.clone()].lines().next().unwrap_or_default();
-    let line = text[..whole.start].matches('\n').count() + 1;
+    let first_line = text[span.clone()].lines().next().unwrap_or_default();
+    let line = text[..span.start].matches('\n').count() + 1;
     Problem {
-        span: whole.start..whole.start + first.len(),
+        span: span.start..span.start + first_line.len(),
         message: if root.is_some() && !pointer.is_empty() {
             format!("line {line}: {message}")
         } else {
@@ -70,7 +83,7 @@ fn problem(
     }
 }
 
-/// The field or entry that a JSON pointer names. If it is missing, this is the one that should have it.
+/// The span of the field or entry that a JSON pointer names. If that is missing, the span of its closest ancestor.
 fn span_of(root: &Value, pointer: &str) -> Range<usize> {
     let (mut value, mut span) = (root, root.range());
     for part in pointer.split('/').skip(1) {
@@ -78,7 +91,7 @@ fn span_of(root: &Value, pointer: &str) -> Range<usize> {
         let next = match value {
             Value::Object(object) => object.get(&name).map(|field| (&field.value, field.range())),
             Value::Array(list) => (name.parse().ok())
-                .and_then(|place: usize| list.elements.get(place))
+                .and_then(|index: usize| list.elements.get(index))
                 .map(|entry| (entry, entry.range())),
             _ => None,
         };
@@ -88,7 +101,7 @@ fn span_of(root: &Value, pointer: &str) -> Range<usize> {
     span.start..span.end
 }
 
-/// The steps of clients, and the entries that have a time.
+/// The span of each client's step and of each timed entry, with the moment of the run that it refers to.
 pub fn moments(text: &str, scenario: &Scenario) -> Vec<(Range<usize>, NamedMoment)> {
     let Some(root) = parse(text) else {
         return Vec::new();
@@ -96,15 +109,15 @@ pub fn moments(text: &str, scenario: &Scenario) -> Vec<(Range<usize>, NamedMomen
     let mut moments = Vec::new();
     for (client, plan) in (0..).map(ClientId).zip(list(&root, "clients")) {
         for (number, step) in (0..).zip(list(plan, "does")) {
-            let over = NamedMoment::After(OpId { client, number });
-            moments.push((step.start()..step.end(), over));
+            let end = NamedMoment::After(OpId { client, number });
+            moments.push((step.start()..step.end(), end));
         }
     }
     for field in ["script", "deliveries", "narration"] {
-        for (place, entry) in list(&root, field).iter().enumerate() {
-            let read = &scenario.document[field][place];
-            let from_ms = read["at_ms"].as_u64().map(|ms| ms * 1000);
-            if let Some(us) = read["at_us"].as_u64().or(from_ms) {
+        for (index, entry) in list(&root, field).iter().enumerate() {
+            let parsed = &scenario.document[field][index];
+            let from_ms = parsed["at_ms"].as_u64().map(|ms| ms * 1000);
+            if let Some(us) = parsed["at_us"].as_u64().or(from_ms) {
                 moments.push((entry.start()..entry.end(), NamedMoment::At(SimTime(us))));
             }
         }
@@ -112,17 +125,18 @@ pub fn moments(text: &str, scenario: &Scenario) -> Vec<(Range<usize>, NamedMomen
     moments
 }
 
-/// The text with an entry in `deliveries`: in place of the one with this number, or as a new one. All else stays as it is.
+/// Returns the text with `entry` in `deliveries`: instead of the one at index `replaced`, or as a new one. All else stays as it is.
 pub fn with_delivery(text: &str, replaced: Option<usize>, entry: &str) -> Option<String> {
     let root = parse(text)?;
     let object = root.as_object()?;
     let last = object.properties.last()?;
     let indent = indent_at(text, last.start());
+    // A list with only the new entry.
     let alone = format!("[\n{indent}{indent}{entry}\n{indent}]");
     let entries = list(&root, "deliveries");
     let (span, new) = match (object.get("deliveries"), entries.first(), replaced) {
-        (_, _, Some(place)) => {
-            let old = entries.get(place)?;
+        (_, _, Some(index)) => {
+            let old = entries.get(index)?;
             (old.start()..old.end(), entry.to_owned())
         }
         (Some(field), Some(first), None) => {

@@ -1,4 +1,6 @@
-//! A scenario as its author writes it, in the text form or in JSON: its run, its mistakes, and the moment of each line.
+//! The editor's logic: parses a scenario's source text, reports its problems, and maps each line to a moment of the run.
+//!
+//! A source is either JSON or in the *text form*, a line-based language (the crate `text_form`) that also states what should happen.
 
 pub mod arrivals;
 pub mod hints;
@@ -26,38 +28,41 @@ use playback::violations::violation_time;
 use crate::scenario_changes::lints;
 use crate::store::PageState;
 
-/// What is wrong with a text, or may be wrong.
+/// An error or a warning about a source text.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Problem {
-    /// Where it is, in bytes.
+    /// The bytes that the problem is about.
     pub span: Range<usize>,
-    /// What it is. It begins with the line, if it has one.
+    /// The description, which begins with the line number if there is one.
     pub message: String,
-    /// Whether the text can't run, or an event of it is false. Otherwise it is only a warning.
+    /// Whether the text can't run, or states an event that does not happen. Otherwise the problem is only a warning.
     pub is_error: bool,
 }
 
 impl Problem {
-    /// The number of its line in the text, and that line.
+    /// The number and the text of the line with the problem.
     pub fn line<'a>(&self, text: &'a str) -> (usize, &'a str) {
-        let above = text
+        let line_index = text
             .bytes()
             .take(self.span.start)
             .filter(|byte| *byte == b'\n')
             .count();
-        (above + 1, text.lines().nth(above).unwrap_or_default())
+        (
+            line_index + 1,
+            text.lines().nth(line_index).unwrap_or_default(),
+        )
     }
 
-    fn of(said: &Diagnostic, is_error: bool) -> Self {
+    fn from_diagnostic(diagnostic: &Diagnostic, is_error: bool) -> Self {
         Problem {
-            span: said.span.clone(),
-            message: said.to_string(),
+            span: diagnostic.span.clone(),
+            message: diagnostic.to_string(),
             is_error,
         }
     }
 }
 
-/// The text of a scenario's file.
+/// Decodes a scenario's file as text.
 ///
 /// # Errors
 /// If it is another kind of file, or in an unknown encoding.
@@ -73,7 +78,7 @@ pub fn read(text: &str) -> Result<Scenario, String> {
     read_with_figure(text).map(|(scenario, _)| scenario)
 }
 
-/// The same, with all that is known about a text in the text form.
+/// Reads a scenario in either form. For the text form, also returns the compiler's whole result.
 pub(crate) fn read_with_figure(text: &str) -> Result<(Scenario, Option<Compiled>), String> {
     if !is_text_form(text) {
         return Ok((
@@ -83,49 +88,51 @@ pub(crate) fn read_with_figure(text: &str) -> Result<(Scenario, Option<Compiled>
     }
     let figure = text_form::read_playable(text).map_err(|error| {
         // The cause may be a name on an earlier line.
-        let cause = first_question(text).filter(|it| it.line < error.line);
+        let cause = first_lint_warning(text).filter(|warning| warning.line < error.line);
         cause.map_or(error.to_string(), |cause| format!("{error} ({cause})"))
     })?;
     Ok((figure.scenario.clone(), Some(figure)))
 }
 
-/// The moment of a text's still picture, if it is in the text form and `shown` is its run.
+/// The time of the text's still picture. `None` unless the text is in the text form, and `shown` is its unchanged scenario.
 pub fn still_of(text: &str, shown: &Scenario) -> Option<SimTime> {
     let figure = is_text_form(text).then(|| text_form::read_playable(text).ok())??;
     (figure.scenario.seed == shown.seed && !differs(&figure.scenario, shown))
         .then_some(figure.picture_at)
 }
 
-/// The false line of a text, or else its first name that looks like a mistake, as a sentence.
+/// A sentence about the line that the run contradicts, or else about the first name that looks like a mistake.
 pub(crate) fn notice(text: &str, figure: &Compiled) -> Option<String> {
-    let first = figure.unmet.clone().or_else(|| first_question(text))?;
+    let first = figure.unmet.clone().or_else(|| first_lint_warning(text))?;
     Some(format!("Check the text of this figure, {first}.").replace("?.", "?"))
 }
 
-fn first_question(text: &str) -> Option<Diagnostic> {
+fn first_lint_warning(text: &str) -> Option<Diagnostic> {
     text_form::lint(text).into_iter().next()
 }
 
 /// What an editor marks in a text: its error, if it has one, and what its author probably did not mean. This runs the scenario.
-pub fn problems(text: &str, read: &Result<Written, Problem>) -> Vec<Problem> {
-    let mut all = match read {
+pub fn problems(text: &str, parsed: &Result<Written, Problem>) -> Vec<Problem> {
+    let mut problems = match parsed {
         Ok(written) => written.warnings(text),
         Err(error) => vec![error.clone()],
     };
     if is_text_form(text) {
         let lint_warnings = text_form::lint(text);
-        let at = usize::from(read.is_err());
-        all.splice(
-            at..at,
-            lint_warnings.iter().map(|it| Problem::of(it, false)),
+        let after_error = usize::from(parsed.is_err());
+        problems.splice(
+            after_error..after_error,
+            lint_warnings
+                .iter()
+                .map(|warning| Problem::from_diagnostic(warning, false)),
         );
     }
-    all
+    problems
 }
 
-/// The open story as its author wrote it, without the changes of an address or of the visitor.
-pub fn story_of(store: &PageState) -> Arc<Scenario> {
-    read(&store.story_text).map_or_else(|_| Arc::clone(&store.scenario), Arc::new)
+/// The open story as its author wrote it, without the changes of an address or of the user.
+pub fn story_of(state: &PageState) -> Arc<Scenario> {
+    read(&state.story_text).map_or_else(|_| Arc::clone(&state.scenario), Arc::new)
 }
 
 /// Whether a text is laid out for people. The page packs JSON into an address on one line, which nobody can read.
@@ -156,7 +163,7 @@ pub fn title_of(text: &str) -> String {
     title.unwrap_or_default()
 }
 
-/// The ending of a file with this text.
+/// The file extension for this text.
 pub fn extension_of(text: &str) -> &'static str {
     if is_text_form(text) {
         EXTENSION
@@ -165,15 +172,15 @@ pub fn extension_of(text: &str) -> &'static str {
     }
 }
 
-/// A text that runs.
+/// A source text that was parsed without an error.
 pub struct Written {
-    /// What it describes.
+    /// The scenario that the text describes.
     pub scenario: Arc<Scenario>,
-    /// The parts of the text that happen at some moment, in bytes. In JSON, they are looked for once there is a cursor.
+    /// The byte ranges that refer to a moment of the run. For JSON, they are computed once there is a cursor.
     moments: OnceCell<Vec<(Range<usize>, NamedMoment)>>,
     /// The moment for all other parts.
-    otherwise: NamedMoment,
-    /// If it is in the text form.
+    default_moment: NamedMoment,
+    /// The compiler's result, if the text is in the text form.
     figure: Option<Compiled>,
 }
 
@@ -189,23 +196,23 @@ impl Written {
             return Ok(Written {
                 moments: OnceCell::new(),
                 scenario: Arc::new(scenario),
-                otherwise: NamedMoment::Outcome,
+                default_moment: NamedMoment::Outcome,
                 figure: None,
             });
         }
         let figure = text_form::read_playable(text);
-        let figure = figure.map_err(|error| Problem::of(&error, true))?;
+        let figure = figure.map_err(|error| Problem::from_diagnostic(&error, true))?;
         let (mut moments, mut start, mut at) = (Vec::new(), 0, SimTime::ZERO);
-        for (place, line) in text.split('\n').enumerate() {
+        for (index, line) in text.split('\n').enumerate() {
             // A line in which nothing happens shows how things stand after the lines above it.
-            let own = figure.line_ends.iter().find(|(line, _)| *line == place + 1);
-            at = own.map_or(at, |(_, at)| *at);
+            let line_end = figure.line_ends.iter().find(|(line, _)| *line == index + 1);
+            at = line_end.map_or(at, |(_, at)| *at);
             moments.push((start..start + line.len(), NamedMoment::At(at)));
             start += line.len() + 1;
         }
         Ok(Written {
             scenario: Arc::new(figure.scenario.clone()),
-            otherwise: NamedMoment::At(figure.picture_at),
+            default_moment: NamedMoment::At(figure.picture_at),
             figure: Some(figure),
             moments: moments.into(),
         })
@@ -213,27 +220,27 @@ impl Written {
 
     /// The moment of the line with the cursor. Without a cursor, it is that of the story's still picture.
     pub fn moment(&self, text: &str, cursor: Option<usize>) -> NamedMoment {
-        let touching = |from: usize, to: usize| {
+        let moment_in = |from: usize, to: usize| {
             let in_json = || json::moments(text, &self.scenario);
             let mut all = self.moments.get_or_init(in_json).iter();
             let found = all.find(|(span, _)| span.start <= to && from <= span.end);
             found.map(|(_, moment)| *moment)
         };
-        let own = cursor.and_then(|cursor| {
+        let at_cursor = cursor.and_then(|cursor| {
             let (before, after) = text.split_at_checked(cursor)?;
             let start = before.rfind('\n').map_or(0, |at| at + 1);
             let end = cursor + after.find('\n').unwrap_or(after.len());
-            touching(cursor, cursor).or_else(|| touching(start, end))
+            moment_in(cursor, cursor).or_else(|| moment_in(start, end))
         });
-        own.unwrap_or(self.otherwise)
+        at_cursor.unwrap_or(self.default_moment)
     }
 
-    /// How it was read, in one line, if it is in the text form.
+    /// A one-line summary of how the text was understood, if it is in the text form.
     pub fn summary(&self) -> Option<&str> {
         Some(&self.figure.as_ref()?.summary)
     }
 
-    /// Whether it has a line that its run contradicts.
+    /// Whether the text has a line that its run contradicts.
     pub fn has_unmet_line(&self) -> bool {
         self.figure
             .as_ref()
@@ -244,14 +251,18 @@ impl Written {
         let Some(figure) = &self.figure else {
             return json::warnings(text, &lints::warnings(&self.scenario, text));
         };
-        // A point after thousands is a slip only in JSON.
-        let doubts = figure.warnings(&lints::warnings(&self.scenario, ""));
+        // The text itself is not passed: a point as a thousands separator is a mistake only in JSON.
+        let warnings = figure.warnings(&lints::warnings(&self.scenario, ""));
         let unmet = figure
             .unmet
             .iter()
-            .map(|line| Problem::of(line, figure.truth == Truth::FalseEvent));
+            .map(|line| Problem::from_diagnostic(line, figure.truth == Truth::FalseEvent));
         unmet
-            .chain(doubts.iter().map(|doubt| Problem::of(doubt, false)))
+            .chain(
+                warnings
+                    .iter()
+                    .map(|warning| Problem::from_diagnostic(warning, false)),
+            )
             .collect()
     }
 }
@@ -259,7 +270,7 @@ impl Written {
 /// A moment of a run, as a text names it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum NamedMoment {
-    /// This time.
+    /// A fixed time.
     At(SimTime),
     /// When this step of a client is over.
     After(OpId),
@@ -268,7 +279,7 @@ pub enum NamedMoment {
 }
 
 impl NamedMoment {
-    /// Its time, as soon as the run is known that far. What never happens is at the end.
+    /// The moment's time, or `None` while too little of the run is simulated. What never happens is placed at the end.
     pub fn find(self, simulation: &Simulation) -> Option<SimTime> {
         let found = match self {
             NamedMoment::At(at) => simulation.is_simulated_until(at).then_some(at),
@@ -282,6 +293,6 @@ impl NamedMoment {
 
 fn end_of(run: &dyn Run, step: OpId) -> Option<SimTime> {
     let mut records = run.records().iter();
-    let end = records.find(|it| matches!(it.kind, Kind::Ended { op, .. } if op == step));
+    let end = records.find(|record| matches!(record.kind, Kind::Ended { op, .. } if op == step));
     end.map(|record| record.at)
 }

@@ -38,7 +38,7 @@ fn alters(change: &KnobChange, scenario: &Scenario) -> Vec<&'static str> {
         value.is_some() && value != field.written(&scenario.document)
     };
     let altered: Vec<&Field> = match change {
-        KnobChange::Set(changes) | KnobChange::Renew(changes) => {
+        KnobChange::Set(changes) | KnobChange::SetAndRestart(changes) => {
             let is_altered = |field: &&Field| {
                 changes.iter().any(|(pointer, value)| {
                     let rest = field.pointer.strip_prefix(pointer.as_str());
@@ -50,7 +50,7 @@ fn alters(change: &KnobChange, scenario: &Scenario) -> Vec<&'static str> {
         }
         // Another shape also rewrites settings that it is not about.
         KnobChange::Reshape(shape) => {
-            let after = shape.of(scenario);
+            let after = shape.apply_to(scenario);
             let sizes: [&Field; 4] = [
                 &fields::CHAIN,
                 &fields::KIND,

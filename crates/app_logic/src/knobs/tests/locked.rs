@@ -26,10 +26,10 @@ fn panel(exercise: &Arc<Scenario>) -> (Vec<Knob>, Vec<String>) {
             open.push(knob.clone());
         }
         match knob {
-            Knob::Choice(choice) => rest.extend(choice.more),
+            Knob::Choice(choice) => rest.extend(choice.children),
             Knob::Locked(it) => {
                 locked.push(format!("{}: {}", it.name, it.value));
-                rest.extend(it.more);
+                rest.extend(it.children);
             }
             Knob::Group(_, knobs) => rest.extend(knobs),
             _ => {}

@@ -21,7 +21,7 @@ fn knobs_of(scenario: &Arc<Scenario>) -> Vec<Knob> {
     let mut all = Vec::new();
     while let Some(knob) = open.pop() {
         match &knob {
-            Knob::Choice(choice) => open.extend(choice.more.clone()),
+            Knob::Choice(choice) => open.extend(choice.children.clone()),
             Knob::Group(_, knobs) => {
                 open.extend(knobs.clone());
             }
@@ -64,11 +64,11 @@ fn offered(knob: &Knob) -> Option<(&str, Vec<&KnobChange>, Option<&KnobChange>)>
 
 fn applied(change: &KnobChange, scenario: &Scenario) -> Result<Scenario, String> {
     let changed = match change {
-        KnobChange::Set(changes) | KnobChange::Renew(changes) => {
+        KnobChange::Set(changes) | KnobChange::SetAndRestart(changes) => {
             let changes = changes.iter();
             scenario.with_all(changes.map(|(pointer, value)| (pointer.as_str(), value.clone())))
         }
-        KnobChange::Reshape(shape) => Scenario::from_document(shape.of(scenario)),
+        KnobChange::Reshape(shape) => Scenario::from_document(shape.apply_to(scenario)),
     };
     changed.map_err(|refused| refused.to_string())
 }

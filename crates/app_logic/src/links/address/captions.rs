@@ -1,4 +1,7 @@
-//! The parameter `captions`: lines such as `400 /reads/policy:leader | She sees it.`
+//! The URL parameter `captions`, with which the author of an embedded figure adds captions of their own.
+//!
+//! Each line, such as `400 /reads/policy:leader | She sees it.`, has a time in milliseconds, any changes of the scenario, and a
+//! text. The caption is shown at that time, in the run that has those changes.
 
 use std::sync::Arc;
 
@@ -10,10 +13,9 @@ use replication::scenario::Scenario;
 use serde_json::Value as Json;
 use text::address::refusal;
 
-use super::changes::between;
+use super::changes::{NARRATIVE_FIELDS, between, patched};
 use super::normalize::milliseconds;
-use super::run::{TOLD, changed};
-use super::{CHANGES_MAX, LinkedMoment, add, in_ms, moment, written_change};
+use super::{CHANGES_MAX, LinkedMoment, format_change, format_ms, parse_change, parse_moment};
 
 /// The most lines. Each needs a scenario of its own.
 const LINES_MAX: usize = 50;
@@ -43,18 +45,21 @@ pub(super) fn read(
 }
 
 /// The end of the run that a caption is for. A fault may make the `open` round of live traffic longer than the usual one.
-pub(super) fn end(caption: &FigureCaption, open: &Scenario) -> SimTime {
+pub(super) fn run_end(caption: &FigureCaption, open: &Scenario) -> SimTime {
     caption.scenario.limits.time.max(open.limits.time)
 }
 
 /// A warning for each caption that comes too late to be shown.
 pub(super) fn warnings(captions: &[FigureCaption], open: &Scenario) -> Vec<String> {
     let warning = |caption: &FigureCaption| {
-        let end = Some(end(caption, open)).filter(|end| *end < caption.at)?;
-        let line = format!("{} | {}", in_ms(caption.at), caption.text);
+        let end = run_end(caption, open);
+        if caption.at <= end {
+            return None;
+        }
+        let line = format!("{} | {}", format_ms(caption.at), caption.text);
         let allowed = format!(
             "a time up to {} is allowed, where this run ends",
-            in_ms(end)
+            format_ms(end)
         );
         Some(refusal("captions", &line, &allowed))
     };
@@ -67,7 +72,7 @@ fn read_line(scenario: &Scenario, line: &str) -> Result<FigureCaption, String> {
         return Err("a puzzle has no captions, because its player decides what happens".to_owned());
     }
     let (state, text) = line.split_once('|').ok_or(ALLOWED)?;
-    let (scenario, at) = read_state(scenario, state).ok_or(ALLOWED)??;
+    let (scenario, at) = read_run_state(scenario, state).ok_or(ALLOWED)??;
     Ok(FigureCaption {
         scenario,
         at,
@@ -75,21 +80,22 @@ fn read_line(scenario: &Scenario, line: &str) -> Result<FigureCaption, String> {
     })
 }
 
-/// The run and the moment that `400 /reads/policy:leader` names, or why a change is refused. `None` if it begins with no time.
-pub(super) fn read_state(
+/// Parses a time and any changes, as in `400 /reads/policy:leader`, into the changed scenario and the time.
+/// `None` if the text does not begin with a time, and an error if a change is refused.
+pub(super) fn read_run_state(
     scenario: &Scenario,
     state: &str,
 ) -> Option<Result<(Arc<Scenario>, SimTime), String>> {
     let mut words = state.split_whitespace();
-    let Ok(LinkedMoment::Time(at)) = moment(&milliseconds(words.next()?)?) else {
+    let Ok(LinkedMoment::Time(at)) = parse_moment(&milliseconds(words.next()?)?) else {
         return None;
     };
     let mut changes = Vec::new();
-    let read = words.try_for_each(|change| add(&mut changes, change));
-    Some(read.and_then(|()| Ok((Arc::new(changed(scenario, &changes)?), at))))
+    let parsed = words.try_for_each(|change| parse_change(&mut changes, change));
+    Some(parsed.and_then(|()| Ok((Arc::new(patched(scenario, &changes)?), at))))
 }
 
-/// Writes captions for the link to a run. The visitor may have changed that since, so each line gets the changes that lead
+/// Writes captions for the link to a run. The user may have changed that since, so each line gets the changes that lead
 /// back to the run that it is about. A line is left out if no changes do, since they can't remove a top-level field, or if
 /// a link could not hold them.
 pub(super) fn write(
@@ -98,22 +104,26 @@ pub(super) fn write(
     document: &Json,
 ) -> Option<String> {
     let line = |caption: &FigureCaption| {
-        let mut own = caption.scenario.document.clone();
-        if document["seed"] == own["seed"] && !differs(scenario, &caption.scenario) {
-            own = document.clone();
+        let mut target = caption.scenario.document.clone();
+        if document["seed"] == target["seed"] && !differs(scenario, &caption.scenario) {
+            target = document.clone();
         }
-        for field in TOLD
+        for field in NARRATIVE_FIELDS
             .into_iter()
             .filter(|field| document.get(field).is_some())
         {
-            own[field] = document[field].clone();
+            target[field] = document[field].clone();
         }
-        let is_live = |it: &Scenario| Activity::of(it) == Some(Activity::Live);
-        let changes = between(document, &own).filter(|changes| {
+        let is_live = |scenario: &Scenario| Activity::of(scenario) == Some(Activity::Live);
+        let changes = between(document, &target).filter(|changes| {
             changes.len() <= CHANGES_MAX && is_live(scenario) == is_live(&caption.scenario)
         })?;
-        let changes = String::from_iter(changes.iter().map(|change| written_change(change) + " "));
-        Some(format!("{} {changes}| {}", in_ms(caption.at), caption.text))
+        let changes = String::from_iter(changes.iter().map(|change| format_change(change) + " "));
+        Some(format!(
+            "{} {changes}| {}",
+            format_ms(caption.at),
+            caption.text
+        ))
     };
     let lines = Vec::from_iter(captions.iter().filter_map(line));
     (!lines.is_empty()).then(|| lines.join("\n"))

@@ -1,23 +1,75 @@
-//! What has to be changed in one document so that it becomes another.
+//! Patches for a scenario's JSON document: computes those that turn one document into another, and applies those of a URL.
 
+use replication::scenario::Scenario;
 use serde_json::{Map, Value as Json};
+use text::address::refusal;
 
-/// A place in the document, as a JSON pointer, and what stands there afterwards.
+use super::format_change;
+
+/// The fields that hold a story's prose and expectations. A URL has no patches for these in a second run or a caption's run.
+pub(super) const NARRATIVE_FIELDS: [&str; 4] = ["title", "story", "narration", "expect"];
+
+/// A JSON pointer, and the value to write there.
 pub type Patch = (String, Json);
 
-/// The changes by which [`Scenario::with_all`](replication::scenario::Scenario::with_all) makes the second document from the
-/// first; `None` if a field at the top has to go, which no change can do.
+/// The patches with which [`Scenario::with_all`] turns `from` into `to`. `None` if a top-level field would have to be removed,
+/// which no patch can do.
 pub fn between(from: &Json, to: &Json) -> Option<Vec<Patch>> {
     let (from, to) = (from.as_object()?, to.as_object()?);
     let mut changes = Vec::new();
-    has_all_of(from, to).then(|| collect_fields(from, to, "", &mut changes))?;
+    keeps_all_keys(from, to).then(|| collect_fields(from, to, "", &mut changes))?;
     Some(changes)
+}
+
+/// The scenario with these patches, or the error as text.
+pub(super) fn patched(scenario: &Scenario, changes: &[Patch]) -> Result<Scenario, String> {
+    let changes = changes
+        .iter()
+        .map(|(pointer, value)| (pointer.as_str(), value.clone()));
+    scenario
+        .with_all(changes)
+        .map_err(|error| error.to_string())
+}
+
+/// Applies the valid changes of a parameter, and adds an error for each of the others to `problems`. `None` if none is valid.
+pub(super) fn apply_valid_changes<T>(
+    parameter: &str,
+    changes: &[Patch],
+    problems: &mut Vec<String>,
+    apply: &dyn Fn(&[Patch]) -> Result<T, String>,
+) -> Option<T> {
+    let why = match apply(changes) {
+        Ok(changed) => return Some(changed),
+        Err(why) => why,
+    };
+    let mut report =
+        |change, why: &str| problems.push(refusal(parameter, &format_change(change), why));
+    // Some changes are valid only together, so first look for a single bad one.
+    for (index, change) in changes.iter().enumerate().rev() {
+        let others = [&changes[..index], &changes[index + 1..]].concat();
+        if let Ok(changed) = apply(&others) {
+            report(change, &why);
+            return (!others.is_empty()).then_some(changed);
+        }
+    }
+    let (mut valid, mut result) = (Vec::new(), None);
+    for change in changes {
+        valid.push(change.clone());
+        match apply(&valid) {
+            Ok(changed) => result = Some(changed),
+            Err(why) => {
+                valid.pop();
+                report(change, &why);
+            }
+        }
+    }
+    result
 }
 
 fn collect(from: &Json, to: &Json, pointer: String, changes: &mut Vec<Patch>) {
     match (from, to) {
         (from, to) if from == to => {}
-        (Json::Object(old), Json::Object(new)) if has_all_of(old, new) => {
+        (Json::Object(old), Json::Object(new)) if keeps_all_keys(old, new) => {
             collect_fields(old, new, &pointer, changes);
         }
         (Json::Array(old), Json::Array(new)) if old.len() == new.len() => {
@@ -44,7 +96,7 @@ fn collect_fields(
     }
 }
 
-fn has_all_of(old: &Map<String, Json>, new: &Map<String, Json>) -> bool {
+fn keeps_all_keys(old: &Map<String, Json>, new: &Map<String, Json>) -> bool {
     old.keys().all(|name| new.contains_key(name))
 }
 

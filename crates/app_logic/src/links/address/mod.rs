@@ -1,7 +1,7 @@
-//! The address of a run: all that stands after the `#`, so that any static host serves it and nothing is sent anywhere.
+//! Parses and writes the URL fragment that identifies a run. Any static host can serve such a URL, and nothing is sent to a server.
 //!
-//! `double-transfer?set=/reads/policy:leader&seed=7&at=broken&view=figure` is the story of that name with one setting
-//! changed, under another seed, where the first promise is broken, as a figure. `docs/addresses.md` lists all parts.
+//! `#double-transfer?set=/reads/policy:leader&seed=7&at=broken&view=figure` opens the story (scenario) of that name with one
+//! setting changed, under another seed, at its first violation, as an embeddable figure. `docs/addresses.md` lists all parameters.
 
 mod captions;
 mod changes;
@@ -9,12 +9,14 @@ mod migration;
 mod normalize;
 mod notation;
 mod packed;
+mod parameters;
 mod playground;
 mod print;
 mod run;
 mod saved;
 mod selection;
 mod share;
+mod spelling;
 mod unused;
 
 use std::fmt;
@@ -32,6 +34,7 @@ pub use changes::Patch;
 pub use normalize::normalize;
 pub(crate) use normalize::repetitions;
 pub(crate) use packed::{pack, unpack};
+use parameters::PLAYGROUND_PARAMETERS;
 pub use print::printed;
 pub(crate) use run::seeded;
 pub use run::{Opened, RunChange, listed_key_moment, of_run, of_whole_run, open, open_story};
@@ -44,34 +47,34 @@ pub const MAX: usize = 1 << 20;
 /// The largest number of changes in an address.
 const CHANGES_MAX: usize = 200;
 
-/// What an address says.
+/// A parsed URL fragment.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Address {
     /// Where the story comes from.
     pub story: StorySource,
     /// The parameters that set up the playground.
     pub playground: Vec<(&'static str, serde_json::Value)>,
-    /// What is changed in it, in this order.
+    /// The changes to the story, in this order.
     pub changes: Vec<Patch>,
     /// The seed, if it is not the story's own.
     pub seed: Option<u64>,
-    /// What is changed in the run beside this one, if two are compared.
+    /// The parameter `beside`: the changes that make the second run from this one, if two runs are shown side by side.
     pub beside: Option<Vec<Patch>>,
-    /// Where the run stands at first; at its start if nothing is said.
+    /// Where the cursor starts. `None` for the start of the run.
     pub at: Option<LinkedMoment>,
-    /// How much of the page there is.
+    /// How much of the page is shown.
     pub view: ViewMode,
-    /// What shows the run.
+    /// Which picture shows the run.
     pub picture: RunPicture,
     /// The open tab of the panel, if the panel is open.
     pub panel: Option<PanelTab>,
     /// The knobs of a figure, as JSON pointers, if they are not the story's own. The playground's also have names.
     pub knobs: Option<Vec<String>>,
-    /// The cards of live traffic, if its author has chosen them.
+    /// The promises that get a card in live traffic, if the link's author has chosen them.
     pub lanes: Option<Vec<Promise>>,
-    /// The chosen card, if the address names one.
+    /// The promise whose card is selected, if the URL names one.
     pub promise: Option<Promise>,
-    /// The modes and the values of menus that a figure offers, with commas between them, if they are not all.
+    /// The modes and menu values that a figure offers, separated by commas. `None` for all.
     pub choices: Option<String>,
     /// The author's captions for a figure, one on each line.
     pub captions: Option<String>,
@@ -79,13 +82,13 @@ pub struct Address {
     pub print: Option<String>,
     /// When a figure begins to play.
     pub play: Play,
-    /// Light or dark, whatever the visitor's system says.
+    /// Light or dark, whatever the user's system says.
     pub theme: Option<Theme>,
-    /// The tag of the page's language, whatever the visitor and the story say.
+    /// The tag of the page's language, whatever the user and the story say.
     pub language: Option<String>,
-    /// What made the link.
+    /// The parameter `made`, which identifies the run that the link's author saw.
     pub made: Option<Made>,
-    /// What many runs are compared with, if the link leads to those: see [`survey`](crate::survey).
+    /// The parameter `often`: the packed designs of the page Compare, if the link leads there. See [`survey`](crate::survey).
     pub often: Option<String>,
     /// The moves so far in a puzzle: see [`puzzles`](crate::puzzles).
     pub moves: Option<String>,
@@ -102,7 +105,7 @@ pub enum StorySource {
     Text(String),
 }
 
-/// Where a run stands.
+/// The moment at which a link opens its run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum LinkedMoment {
     /// At this time.
@@ -117,14 +120,14 @@ pub enum LinkedMoment {
 impl LinkedMoment {
     /// Reads a value of `at` in any spelling that a URL may have, such as `5s`.
     pub fn typed(text: &str) -> Option<Self> {
-        moment(&normalize::value("at", text.trim())?).ok()
+        parse_moment(&normalize::normalize_value("at", text.trim())?).ok()
     }
 }
 
-/// How much of the page there is.
+/// How much of the page is shown.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum ViewMode {
-    /// All of it.
+    /// The whole page.
     #[default]
     Page,
     /// The run, its player and a few knobs, for somebody else's page.
@@ -139,16 +142,16 @@ pub enum Play {
     /// When somebody presses Play.
     #[default]
     Click,
-    /// When it comes into view.
+    /// When the figure scrolls into view.
     Seen,
 }
 
-/// Which version of the simulation made a link, and what it saw.
+/// Identifies the run that a link's author saw, so that the page can tell if the link gives another run today.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Made {
-    /// [`replication::run::ENGINE`].
+    /// The simulator's version: [`replication::run::ENGINE`].
     pub engine: u32,
-    /// The beginning of the run's fingerprint up to the moment of the link.
+    /// The first 32 bits of the trace's fingerprint at the moment of the link.
     pub seen: u32,
 }
 
@@ -159,16 +162,16 @@ impl Default for StorySource {
 }
 
 impl Address {
-    /// Reads what stands after the `#`.
+    /// Parses the text after the `#`.
     ///
     /// # Errors
-    /// One that names the part of the address, its value and what is allowed.
+    /// If a parameter is invalid. The error names the parameter, its value and what is allowed.
     pub fn read(fragment: &str) -> Result<Self, String> {
         let (address, problems) = Address::read_valid_parts(&Fragment::read(fragment));
         problems.into_iter().next().map_or(Ok(address), Err)
     }
 
-    /// Reads all parts that are valid, and returns such an error for each of the others.
+    /// Parses all valid parameters, and returns an error message for each of the others.
     pub fn read_valid_parts(fragment: &Fragment) -> (Self, Vec<String>) {
         if fragment.as_str().len() > MAX {
             return (
@@ -190,7 +193,7 @@ impl Address {
         for (name, value) in fragment.own_parts() {
             problems.extend(
                 address
-                    .take(name, value)
+                    .read_parameter(name, value)
                     .err()
                     .map(|why| refusal(name, value, &why)),
             );
@@ -214,7 +217,7 @@ impl Address {
         playground::write(value)
     }
 
-    /// Whether it sets up the playground's value. Otherwise it names a story, or is a diff against the round of 1.0 and 1.1.
+    /// Whether the address describes a [`Playground`]. Otherwise it names a story, or patches the round of releases 1.0 and 1.1.
     fn sets_up_playground(&self) -> bool {
         let is_named = self.story == StorySource::Named(PLAYGROUND.to_owned());
         let is_diff =
@@ -222,7 +225,7 @@ impl Address {
         !self.playground.is_empty() || is_named && !is_diff
     }
 
-    /// The playground that it sets up.
+    /// The playground that the address describes.
     ///
     /// # Errors
     /// If a parameter is rejected.
@@ -237,17 +240,17 @@ impl Address {
         Fragment::read(&self.to_string())
     }
 
-    /// Takes one part of an address.
-    fn take(&mut self, name: &str, value: &str) -> Result<(), String> {
+    /// Parses one parameter into its field.
+    fn read_parameter(&mut self, name: &str, value: &str) -> Result<(), String> {
         let text = || decoded(value);
         match name {
-            "src" => self.story = StorySource::File(beside_the_page(text()?)?),
+            "src" => self.story = StorySource::File(check_local_path(text()?)?),
             "story" => self.story = StorySource::Text(packed::unpack(value)?),
-            "set" => add(&mut self.changes, value)?,
+            "set" => parse_change(&mut self.changes, value)?,
             "beside" => {
                 let mut beside = self.beside.clone().unwrap_or_default();
                 if !value.is_empty() {
-                    add(&mut beside, value)?;
+                    parse_change(&mut beside, value)?;
                 }
                 self.beside = Some(beside);
             }
@@ -256,7 +259,7 @@ impl Address {
                 let allowed = || format!("a whole number from 0 to {INTEGER_MAX} is allowed");
                 self.seed = Some(seed.ok_or_else(allowed)?);
             }
-            "at" => self.at = Some(moment(value)?),
+            "at" => self.at = Some(parse_moment(value)?),
             "view" => self.view = one_of(value, &VIEWS)?,
             "show" => self.picture = one_of(value, &PICTURES)?,
             "panel" => self.panel = Some(one_of(value, &TABS)?),
@@ -271,14 +274,14 @@ impl Address {
             "choices" => self.choices = Some(text()?),
             "captions" => self.captions = Some(text()?),
             "print" => self.print = Some(text()?),
-            "made" => self.made = made(value),
-            // The element passes these on only if it can't use them.
+            "made" => self.made = parse_fingerprint(value),
+            // The custom element `<replica-scope>` passes these on only if it can't use them.
             "width" | "height" => return Err("only the element has a size, and there a number of pixels or a CSS size is allowed, as 560, 80vh or auto".to_owned()),
             "often" => self.often = Some(value.to_owned()),
             "moves" => self.moves = Some(value.to_owned()),
             _ => {
                 let is_playground = self.story == StorySource::Named(PLAYGROUND.to_owned());
-                match playground::PARTS.into_iter().find(|part| *part == name) {
+                match PLAYGROUND_PARAMETERS.into_iter().find(|part| *part == name) {
   Some(_) if self.playground.len() == CHANGES_MAX => return Err(format!("at most {CHANGES_MAX} changes are allowed")),
   Some(known) if is_playground => self.playground.push((known, notation::read(&text()?)?)),
   Some(_) => return Err("only the playground has this parameter. For a story, use set, as set=/protocol/nodes:5".to_owned()),
@@ -291,19 +294,19 @@ impl Address {
 }
 
 fn unknown_parameter(name: &str, is_playground: bool) -> String {
-    let own: &[&str] = if is_playground {
-        &playground::PARTS
+    let playground_only: &[&str] = if is_playground {
+        &PLAYGROUND_PARAMETERS
     } else {
         &[]
     };
-    let all = [own, &PARTS].concat();
+    let all = [playground_only, &COMMON_PARAMETERS].concat();
     match nearest(&text::phrase::cut(name, 40), &all) {
         Some(meant) => format!("there is no such parameter; the nearest is {meant}"),
         None => format!("there is no such parameter; allowed are {}", all.join(", ")),
     }
 }
 
-const PARTS: [&str; 21] = [
+const COMMON_PARAMETERS: [&str; 21] = [
     "src", "story", "set", "seed", "beside", "at", "view", "show", "panel", "knobs", "play",
     "theme", "lang", "made", "often", "moves", "choices", "captions", "print", "lanes", "promise",
 ];
@@ -339,8 +342,8 @@ fn name_of<T: PartialEq>(value: &T, all: &[(&'static str, T)]) -> &'static str {
     found.map_or("", |(name, _)| name)
 }
 
-/// Adds a change, as `/reads/policy:leader`.
-fn add(changes: &mut Vec<Patch>, value: &str) -> Result<(), String> {
+/// Parses a change such as `/reads/policy:leader`, and appends it.
+fn parse_change(changes: &mut Vec<Patch>, value: &str) -> Result<(), String> {
     if changes.len() == CHANGES_MAX {
         return Err(format!("at most {CHANGES_MAX} changes are allowed"));
     }
@@ -350,8 +353,8 @@ fn add(changes: &mut Vec<Patch>, value: &str) -> Result<(), String> {
     Ok(())
 }
 
-/// A time in milliseconds, or the name of a moment.
-fn moment(value: &str) -> Result<LinkedMoment, String> {
+/// Parses a time in milliseconds, or the name of a moment.
+fn parse_moment(value: &str) -> Result<LinkedMoment, String> {
     if let Ok(named) = one_of(value, &MOMENTS) {
         return Ok(named);
     }
@@ -359,13 +362,14 @@ fn moment(value: &str) -> Result<LinkedMoment, String> {
     let is_short = whole.len() <= 10 && part.len() <= 3;
     let digits = format!("{whole}{part:0<3}");
     let is_number = !whole.is_empty() && digits.bytes().all(|digit| digit.is_ascii_digit());
-    let us = digits.parse().ok().filter(|_| is_short && is_number);
-    let us = us.ok_or("a time in milliseconds is allowed, or the word broken or key")?;
-    Ok(LinkedMoment::Time(SimTime(us)))
+    match digits.parse() {
+        Ok(us) if is_short && is_number => Ok(LinkedMoment::Time(SimTime(us))),
+        _ => Err("a time in milliseconds is allowed, or the word broken or key".to_owned()),
+    }
 }
 
-/// A file that the page may open: one beside it, and nothing of another host.
-fn beside_the_page(path: String) -> Result<String, String> {
+/// Accepts only a path within the site's folder, and none on another host.
+fn check_local_path(path: String) -> Result<String, String> {
     let is_elsewhere = path.starts_with('/') || path.contains([':', '\\']) || path.is_empty();
     let goes_up = path.split('/').any(|folder| folder == "..");
     if is_elsewhere || goes_up {
@@ -375,8 +379,8 @@ fn beside_the_page(path: String) -> Result<String, String> {
     }
 }
 
-/// What can't be read says nothing, which is no reason to refuse a link.
-fn made(value: &str) -> Option<Made> {
+/// `None` for an invalid value, which is no reason to refuse a link.
+fn parse_fingerprint(value: &str) -> Option<Made> {
     let (engine, seen) = value.split_once('.')?;
     Some(Made {
         engine: engine.parse().ok()?,
@@ -406,7 +410,7 @@ impl fmt::Display for Address {
         parts.extend(
             self.changes
                 .iter()
-                .map(|change| ("set", written_change(change))),
+                .map(|change| ("set", format_change(change))),
         );
         if let Some(seed) = self.seed {
             parts.push(("seed", seed.to_string()));
@@ -415,11 +419,11 @@ impl fmt::Display for Address {
             Some([]) => parts.push(("beside", String::new())),
             changes => {
                 let changes = changes.into_iter().flatten();
-                parts.extend(changes.map(|change| ("beside", written_change(change))));
+                parts.extend(changes.map(|change| ("beside", format_change(change))));
             }
         }
         match self.at {
-            Some(LinkedMoment::Time(at)) => parts.push(("at", in_ms(at))),
+            Some(LinkedMoment::Time(at)) => parts.push(("at", format_ms(at))),
             Some(named) => parts.push(("at", name_of(&named, &MOMENTS).to_owned())),
             None => {}
         }
@@ -468,20 +472,20 @@ impl fmt::Display for Address {
         if let Some(moves) = &self.moves {
             parts.push(("moves", moves.clone()));
         }
-        for (place, (name, value)) in parts.iter().enumerate() {
-            let mark = if place == 0 { '?' } else { '&' };
+        for (index, (name, value)) in parts.iter().enumerate() {
+            let mark = if index == 0 { '?' } else { '&' };
             write!(f, "{mark}{name}={value}")?;
         }
         Ok(())
     }
 }
 
-fn written_change((pointer, value): &Patch) -> String {
+fn format_change((pointer, value): &Patch) -> String {
     let pointer = encoded(pointer).replace(':', "%3A");
     format!("{pointer}:{}", encoded(&notation::write(value)))
 }
 
-fn in_ms(at: SimTime) -> String {
+fn format_ms(at: SimTime) -> String {
     let (ms, us) = (at.0 / 1000, at.0 % 1000);
     match us {
         0 => ms.to_string(),

@@ -3,45 +3,22 @@
 //! `/?Mode=Semi sync&amp;lag=1.5s` becomes `#playground?mode=semi-sync&lag=1500`. What the app writes itself stays as it is,
 //! and so does anything unknown, which the parser then reports.
 
-use ::playground::PlaygroundScene;
+use playground::PlaygroundScene;
 use serde_json::Value as Json;
 use text::address::{Fragment, PLACES, PLAYGROUND, Page, SHARED_PARTS, decoded, encoded, refusal};
 
-use super::{MAX, PARTS, notation, playground, selection};
+use super::parameters::{FORMAT, MODES, PLAYGROUND_PARAMETERS};
+use super::spelling::{folded, join_words, match_name};
+use super::{COMMON_PARAMETERS, MAX, notation, selection};
 
-/// The parameters of Practice and the glossary.
+/// The parameters of the pages Practice and Glossary.
 const PAGE_PARAMETERS: [&str; 5] = ["q", "chapter", "kind", "version", "review"];
 /// The parameters that may be given several times.
-const LISTS: [&str; 6] = ["set", "beside", "fault", "fix", "with", "do"];
+const REPEATABLE: [&str; 6] = ["set", "beside", "fault", "fix", "with", "do"];
 /// The words that `w` and `r` take in place of a number.
-const QUORUMS: [&str; 2] = ["majority", "all"];
-/// The screen's and the text form's words, [`folded`], for names and values that a URL spells differently.
-const ALIASES: [(&str, &str); 21] = [
-    ("copies", "n"),
-    ("copiesn", "n"),
-    ("writew", "w"),
-    ("readr", "r"),
-    ("asynchronous", "async"),
-    ("semisynchronous", "semi-sync"),
-    ("synchronous", "sync"),
-    ("quorum", "majority"),
-    ("theleadercrashes", "leader-crashes"),
-    ("aleadercrashes", "leader-crashes"),
-    ("acopylosesitsdisk", "leader-crashes"),
-    ("afollowerisdown", "follower-down"),
-    ("acopyisdown", "follower-down"),
-    ("onepayment", "nothing-fails"),
-    ("thenetworksplits", "network-splits"),
-    ("twopayatonce", "two-pay"),
-    ("bobreadstwice", "two-reads"),
-    ("carolreadsachat", "chat"),
-    ("livetraffic", "live"),
-    ("allmodes", "modes"),
-    ("howoften", "often"),
-];
-
-/// The normal form of a URL: the query that remains, without its `?`, and the fragment. Our parameters move from the query
-/// to the fragment.
+const QUORUM_WORDS: [&str; 2] = ["majority", "all"];
+/// Normalizes a URL, given as its query (without the `?`) and its fragment. The app's own parameters move from the query to
+/// the fragment. Returns the remaining query and the new fragment.
 pub fn normalize(query: &str, fragment: &Fragment) -> (String, Fragment) {
     let typed = fragment.as_str();
     if typed.len() + query.len() > MAX {
@@ -49,7 +26,7 @@ pub fn normalize(query: &str, fragment: &Fragment) -> (String, Fragment) {
     }
     let (mut route, mut parts) = (
         fragment.name(),
-        split(typed.split_once('?').unwrap_or_default().1),
+        split_parameters(typed.split_once('?').unwrap_or_default().1),
     );
     // In `#playground&mode=sync`, the route looks like a first parameter.
     if route.is_empty()
@@ -59,50 +36,56 @@ pub fn normalize(query: &str, fragment: &Fragment) -> (String, Fragment) {
     {
         route = parts.remove(0);
     }
-    route = among(route, &PLACES.map(|(name, _)| name)).unwrap_or(route);
+    route = match_name(route, &PLACES.map(|(name, _)| name)).unwrap_or(route);
     parts.retain(|part| !is_tracking(part));
 
     let page = Fragment::read(route).page();
     let is_ours = |part: &&str| {
         // The app rewrites only the fragment, so a language or theme there is the newer one.
         let is_overruled = |name| {
-            SHARED_PARTS.contains(&name) && parts.iter().any(|own| known_name(own) == Some(name))
+            SHARED_PARTS.contains(&name)
+                && parts.iter().any(|other| known_name(other) == Some(name))
         };
         known_name(part)
             .is_some_and(|name| belongs_to_app(name, value_of(part), page) && !is_overruled(name))
     };
-    let (mut moved, mut foreign): (Vec<&str>, Vec<&str>) =
-        split(query).into_iter().partition(is_ours);
-    let has = |parts: &[&str], names: &[&str]| {
+    let (mut app_parameters, mut foreign_parameters): (Vec<&str>, Vec<&str>) =
+        split_parameters(query).into_iter().partition(is_ours);
+    let has_any = |parts: &[&str], names: &[&str]| {
         let mut known = parts.iter().filter_map(|part| known_name(part));
         known.any(|name| names.contains(&name))
     };
     // Sites use `?v=2` to get past a cache. Beside the playground's own parameters, it is one of them.
-    let sets_up_playground =
-        |parts: &[&str]| has(parts, &playground::PARTS) || has(parts, &["lanes", "promise"]);
-    let is_version = |part: &&str| {
-        (1..=playground::FORMAT).any(|format| parameter(part) == format!("v={format}"))
+    let sets_up_playground = |parts: &[&str]| {
+        has_any(parts, &PLAYGROUND_PARAMETERS) || has_any(parts, &["lanes", "promise"])
     };
-    if sets_up_playground(&moved)
-        && !has(&parts, &["v"])
-        && let Some(index) = foreign.iter().position(is_version)
+    let is_version =
+        |part: &&str| (1..=FORMAT).any(|format| normalize_parameter(part) == format!("v={format}"));
+    if sets_up_playground(&app_parameters)
+        && !has_any(&parts, &["v"])
+        && let Some(index) = foreign_parameters.iter().position(is_version)
     {
-        moved.push(foreign.remove(index));
+        app_parameters.push(foreign_parameters.remove(index));
     }
-    let query = if moved.is_empty() {
+    let query = if app_parameters.is_empty() {
         query.to_owned()
     } else {
-        foreign.join("&")
+        foreign_parameters.join("&")
     };
 
-    let parts = Vec::from_iter(moved.into_iter().chain(parts).map(parameter));
+    let parts = Vec::from_iter(
+        app_parameters
+            .into_iter()
+            .chain(parts)
+            .map(normalize_parameter),
+    );
     if parts.is_empty() {
         return (query, Fragment::read(route));
     }
     let parts = Vec::from_iter(parts.iter().map(String::as_str));
     let implies_playground =
         typed.is_empty() || sets_up_playground(&parts) || parts.contains(&"show=modes");
-    if route.is_empty() && implies_playground && !has(&parts, &["src", "story"]) {
+    if route.is_empty() && implies_playground && !has_any(&parts, &["src", "story"]) {
         route = PLAYGROUND;
     }
     (
@@ -113,12 +96,12 @@ pub fn normalize(query: &str, fragment: &Fragment) -> (String, Fragment) {
 
 /// An error for each parameter that takes one value, but is given several.
 pub(crate) fn repetitions(fragment: &Fragment) -> impl Iterator<Item = String> {
-    names()
-        .filter(|name| !LISTS.contains(name))
+    known_names()
+        .filter(|name| !REPEATABLE.contains(name))
         .filter_map(|name| {
             let (_, last) = fragment
                 .parts()
-                .filter(|(own, _)| *own == name)
+                .filter(|(other, _)| *other == name)
                 .skip(1)
                 .last()?;
             Some(refusal(
@@ -129,14 +112,14 @@ pub(crate) fn repetitions(fragment: &Fragment) -> impl Iterator<Item = String> {
         })
 }
 
-fn names() -> impl Iterator<Item = &'static str> {
-    PARTS
+fn known_names() -> impl Iterator<Item = &'static str> {
+    COMMON_PARAMETERS
         .into_iter()
-        .chain(playground::PARTS)
+        .chain(PLAYGROUND_PARAMETERS)
         .chain(PAGE_PARAMETERS)
 }
 
-fn split(parameters: &str) -> Vec<&str> {
+fn split_parameters(parameters: &str) -> Vec<&str> {
     let parts = parameters.split('&').map(|part| {
         part.trim_start_matches("amp;")
             .trim_start_matches("amp%3B")
@@ -146,7 +129,7 @@ fn split(parameters: &str) -> Vec<&str> {
 }
 
 fn known_name(part: &str) -> Option<&'static str> {
-    among(part.split('=').next()?, &Vec::from_iter(names()))
+    match_name(part.split('=').next()?, &Vec::from_iter(known_names()))
 }
 
 fn value_of(part: &str) -> &str {
@@ -168,14 +151,15 @@ fn belongs_to_app(name: &str, value: &str, page: Option<Page>) -> bool {
         | ("story" | "at", Some(Page::Write)) => true,
         ("chapter" | "kind" | "seed" | "version" | "review", Some(Page::Practice)) => true,
         ("v", _) | (_, Some(_)) => false,
-        ("w" | "r", _) if among(value, &QUORUMS).is_some() => true,
+        ("w" | "r", _) if match_name(value, &QUORUM_WORDS).is_some() => true,
         ("n" | "w" | "r", _) => folded(value).parse::<u8>().is_ok(),
         ("src", _) => value.ends_with(".json") || value.ends_with(text_form::EXTENSION),
         _ => !PAGE_PARAMETERS.contains(&name),
     }
 }
 
-fn parameter(part: &str) -> String {
+/// The normal form of `name=value`. An unknown parameter stays as it is.
+fn normalize_parameter(part: &str) -> String {
     let Some(name) = known_name(part) else {
         return part.to_owned();
     };
@@ -184,7 +168,9 @@ fn parameter(part: &str) -> String {
     };
     // People type “50% of the reads” into a caption.
     let text = decoded(typed).or_else(|_| decoded(&typed.replace("%%", "%25%")));
-    let normal = text.ok().and_then(|text| value(name, text.trim()));
+    let normal = text
+        .ok()
+        .and_then(|text| normalize_value(name, text.trim()));
     match normal.filter(|normal| decoded(typed).as_ref() != Ok(normal)) {
         Some(normal) => format!("{name}={}", encoded(&normal)),
         None => format!("{name}={typed}"),
@@ -192,17 +178,17 @@ fn parameter(part: &str) -> String {
 }
 
 /// The normal form of a decoded value. `None` if it has none.
-pub(super) fn value(name: &str, text: &str) -> Option<String> {
-    let one_of = |all: &[&'static str]| among(text, all).map(str::to_owned);
+pub(super) fn normalize_value(name: &str, text: &str) -> Option<String> {
+    let one_of = |all: &[&'static str]| match_name(text, all).map(str::to_owned);
     match name {
-        "mode" => one_of(&playground::MODES.map(|(name, _)| name)),
+        "mode" => one_of(&MODES.map(|(name, _)| name)),
         "whatif" => one_of(&PlaygroundScene::NAMED.map(|(name, _)| name)),
         "view" | "show" | "panel" | "play" | "theme" => {
-            one_of(&["modes", "often"]).or_else(|| Some(joined(text, "-")))
+            one_of(&["modes", "often"]).or_else(|| Some(join_words(text, "-")))
         }
-        "preset" | "chapter" | "kind" => Some(joined(text, "-")),
+        "preset" | "chapter" | "kind" => Some(join_words(text, "-")),
         "lag" | "at" => milliseconds(text).or_else(|| one_of(&["broken", "key"])),
-        "w" | "r" if let Some(quorum) = one_of(&QUORUMS) => Some(quorum),
+        "w" | "r" if let Some(quorum) = one_of(&QUORUM_WORDS) => Some(quorum),
         "n" | "w" | "r" | "v" | "seed" => text
             .trim_matches('+')
             .parse::<u64>()
@@ -213,8 +199,11 @@ pub(super) fn value(name: &str, text: &str) -> Option<String> {
             Some(language.to_ascii_lowercase() + region)
         }
         "captions" | "print" => Some(text.to_owned()),
-        "knobs" => Some(each_name(text, &selection::CONTROLS)),
-        "lanes" | "promise" => Some(each_name(text, &selection::LANES.map(|(name, _)| name))),
+        "knobs" => Some(normalize_names(text, &selection::CONTROLS)),
+        "lanes" | "promise" => Some(normalize_names(
+            text,
+            &selection::LANES.map(|(name, _)| name),
+        )),
         "set" | "beside" | "with" | "choices" => {
             let is_json = text.contains(['{', '[', '"']);
             let is_prose = matches!(name, "set" | "beside") && !text.ends_with(')');
@@ -225,54 +214,31 @@ pub(super) fn value(name: &str, text: &str) -> Option<String> {
                 _ => (!is_json).then(|| without_padding(text)),
             }
         }
-        "fix" => each_item(text, |item| {
+        "fix" => normalize_items(text, |item| {
             if let Json::String(id) = item {
-                *id = joined(id, "_");
+                *id = join_words(id, "_");
             }
         }),
-        "fault" => each_item(text, fault),
-        "do" => each_item(text, action),
+        "fault" => normalize_items(text, normalize_fault),
+        "do" => normalize_items(text, normalize_action),
         _ => None,
     }
 }
 
 /// A list with commas, in which each item that spells one of `all` has that spelling. A JSON pointer stays as it is.
-fn each_name(text: &str, all: &[&'static str]) -> String {
+fn normalize_names(text: &str, all: &[&'static str]) -> String {
     let items = text.split(',').map(str::trim);
-    let spelled = |item| {
-        among(item, all)
-            .filter(|_| !item.starts_with('/'))
-            .unwrap_or(item)
+    let spelled = |item| match match_name(item, all) {
+        Some(name) if !item.starts_with('/') => name,
+        _ => item,
     };
     Vec::from_iter(items.map(spelled)).join(",")
 }
 
-/// Only the letters and digits of a text, in lower case.
-fn folded(text: &str) -> String {
-    joined(&decoded(text).unwrap_or_default(), "")
-}
-
-/// The words of a text in lower case, with `separator` between them.
-fn joined(text: &str, separator: &str) -> String {
-    let words = text.split(|sign: char| sign.is_whitespace() || "+-_,/‐‑–—".contains(sign));
-    Vec::from_iter(words.filter(|word| !word.is_empty()))
-        .join(separator)
-        .to_ascii_lowercase()
-}
-
-/// The one of `all` that a text spells.
-pub(super) fn among(text: &str, all: &[&'static str]) -> Option<&'static str> {
-    let text = folded(text);
-    let is_meant = |name: &&str| {
-        name.bytes().filter(|byte| *byte != b'-').eq(text.bytes())
-            || ALIASES.contains(&(&text, name))
-    };
-    all.iter().copied().find(is_meant)
-}
-
-/// A duration such as `1.5 s`, in milliseconds.
+/// Converts a duration such as `1.5 s` to a number of milliseconds.
 pub(super) fn milliseconds(text: &str) -> Option<String> {
-    let unit = text.trim_start_matches(|sign: char| sign.is_ascii_digit() || sign == '.');
+    let unit =
+        text.trim_start_matches(|character: char| character.is_ascii_digit() || character == '.');
     let unit_us: u64 = match folded(unit).as_str() {
         "" | "ms" | "msec" | "millisecond" | "milliseconds" => 1_000,
         "s" | "sec" | "secs" | "second" | "seconds" => 1_000_000,
@@ -288,27 +254,27 @@ pub(super) fn milliseconds(text: &str) -> Option<String> {
         .checked_mul(unit_us)?;
     let divisor = 10_u64.checked_pow(decimals.len() as u32)?;
     (scaled % divisor == 0 && !unit.contains('%'))
-        .then(|| super::in_ms(super::SimTime(scaled / divisor)))
+        .then(|| super::format_ms(super::SimTime(scaled / divisor)))
 }
 
 /// A value in the [`notation`], without the spaces around its punctuation. Quoted text stays as it is.
 fn without_padding(text: &str) -> String {
     let (mut tight, mut is_quoted, mut is_escaped) = (String::new(), false, false);
-    for sign in text.chars() {
-        if !is_quoted && "(),:".contains(sign) {
+    for character in text.chars() {
+        if !is_quoted && "(),:".contains(character) {
             tight.truncate(tight.trim_end().len());
         }
-        if is_quoted || !sign.is_whitespace() || !tight.ends_with(['(', ')', ',', ':']) {
-            tight.push(sign);
+        if is_quoted || !character.is_whitespace() || !tight.ends_with(['(', ')', ',', ':']) {
+            tight.push(character);
         }
-        is_quoted ^= sign == '\'' && !is_escaped;
-        is_escaped = is_quoted && sign == '!' && !is_escaped;
+        is_quoted ^= character == '\'' && !is_escaped;
+        is_escaped = is_quoted && character == '!' && !is_escaped;
     }
     tight
 }
 
 /// Normalises a value, or each item of a list. Names with commas between them are a list too.
-fn each_item(text: &str, normalize: fn(&mut Json)) -> Option<String> {
+fn normalize_items(text: &str, normalize: fn(&mut Json)) -> Option<String> {
     let text = match text {
         _ if text.starts_with(['{', '[', '"']) => text.to_owned(),
         _ if text.contains(',') && !text.contains(['(', '\'', ':']) => {
@@ -325,12 +291,12 @@ fn each_item(text: &str, normalize: fn(&mut Json)) -> Option<String> {
 }
 
 /// Normalises a situation of live traffic, and the time after its `@`.
-fn fault(item: &mut Json) {
+fn normalize_fault(item: &mut Json) {
     let Json::String(text) = item else { return };
     let (name, time) = text
         .split_once('@')
         .map_or((&**text, None), |(name, time)| (name, Some(time)));
-    let name = value("whatif", name).unwrap_or(name.to_owned());
+    let name = normalize_value("whatif", name).unwrap_or(name.to_owned());
     *text = match time {
         Some(time) => format!(
             "{name}@{}",
@@ -341,22 +307,24 @@ fn fault(item: &mut Json) {
 }
 
 /// Normalises the fields of a script entry, and the names in those that don't hold the user's data.
-fn action(item: &mut Json) {
+fn normalize_action(item: &mut Json) {
     let Json::Object(fields) = item else { return };
     for (field, mut value) in std::mem::take(fields) {
-        let field = joined(&field, "_");
+        let field = join_words(&field, "_");
         if field != "say" && field != "read" {
-            participants(&mut value);
+            normalize_participants(&mut value);
         }
         fields.insert(field, value);
     }
 }
 
-fn participants(value: &mut Json) {
+/// Corrects the case of well-known names, such as `f1` to `F1`.
+fn normalize_participants(value: &mut Json) {
     match value {
-        Json::Array(items) => items.iter_mut().for_each(participants),
+        Json::Array(items) => items.iter_mut().for_each(normalize_participants),
         Json::String(name) => {
-            let stem = name.trim_end_matches(|sign: char| sign.is_ascii_digit() || sign == '-');
+            let stem = name
+                .trim_end_matches(|character: char| character.is_ascii_digit() || character == '-');
             let mut known =
                 ["L", "F", "leader", "write", "read", "Alice", "Bob", "Carol"].into_iter();
             if let Some(known) = known.find(|known| known.eq_ignore_ascii_case(stem)) {

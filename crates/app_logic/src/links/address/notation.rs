@@ -1,8 +1,7 @@
-//! Values in an address: JSON without what addresses can't hold.
+//! A compact notation for JSON values in a URL, similar to Rison.
 //!
-//! `(at_ms:700,crash:leader)` is an object and `!(1,2)` a list. What reads as JSON is that, and anything else is text. Text
-//! that would be read as something else stands in single quotes, in which `!` comes before a quote and before itself.
-//! JSON itself is read, too.
+//! `(at_ms:700,crash:leader)` is an object, and `!(1,2)` is a list. A bare word is JSON if it parses as such, and otherwise a string.
+//! A string that would be ambiguous is put in single quotes, where `!` escapes a quote or itself. Plain JSON is accepted too.
 
 use serde_json::{Map, Value as Json};
 
@@ -12,11 +11,11 @@ const DEPTH: usize = 32;
 /// Writes a value.
 pub fn write(value: &Json) -> String {
     let mut text = String::new();
-    put(value, &mut text);
+    write_value(value, &mut text);
     text
 }
 
-/// Reads a value; what is no list, no object and no JSON is text.
+/// Parses a value. Anything that is not a list, an object or JSON is a string.
 ///
 /// # Errors
 /// If a list, an object or a quoted text does not end as it should.
@@ -28,7 +27,7 @@ pub fn read(text: &str) -> Result<Json, String> {
         return Ok(Json::String(text.to_owned()));
     }
     let mut rest = text;
-    let value = value(&mut rest, 0)?;
+    let value = read_value(&mut rest, 0)?;
     match rest {
         "" => Ok(value),
         rest => Err(format!(
@@ -37,118 +36,120 @@ pub fn read(text: &str) -> Result<Json, String> {
     }
 }
 
-fn put(value: &Json, text: &mut String) {
+fn write_value(value: &Json, output: &mut String) {
     match value {
         Json::Object(fields) => {
-            text.push('(');
-            for (place, (name, value)) in fields.iter().enumerate() {
-                if place > 0 {
-                    text.push(',');
+            output.push('(');
+            for (index, (name, value)) in fields.iter().enumerate() {
+                if index > 0 {
+                    output.push(',');
                 }
-                put_text(name, text);
-                text.push(':');
-                put(value, text);
+                write_string(name, output);
+                output.push(':');
+                write_value(value, output);
             }
-            text.push(')');
+            output.push(')');
         }
         Json::Array(items) => {
-            text.push_str("!(");
-            for (place, item) in items.iter().enumerate() {
-                if place > 0 {
-                    text.push(',');
+            output.push_str("!(");
+            for (index, item) in items.iter().enumerate() {
+                if index > 0 {
+                    output.push(',');
                 }
-                put(item, text);
+                write_value(item, output);
             }
-            text.push(')');
+            output.push(')');
         }
-        Json::String(words) => put_text(words, text),
-        plain => text.push_str(&plain.to_string()),
+        Json::String(string) => write_string(string, output),
+        plain => output.push_str(&plain.to_string()),
     }
 }
 
-fn put_text(words: &str, text: &mut String) {
-    let is_plain = !words.is_empty()
-        && words.trim() == words
-        && !words.contains(['(', ')', '!', '\'', ',', ':'])
-        && serde_json::from_str::<Json>(words).is_err();
+fn write_string(string: &str, output: &mut String) {
+    let is_plain = !string.is_empty()
+        && string.trim() == string
+        && !string.contains(['(', ')', '!', '\'', ',', ':'])
+        && serde_json::from_str::<Json>(string).is_err();
     if is_plain {
-        return text.push_str(words);
+        return output.push_str(string);
     }
-    text.push('\'');
-    for character in words.chars() {
+    output.push('\'');
+    for character in string.chars() {
         if let '\'' | '!' = character {
-            text.push('!');
+            output.push('!');
         }
-        text.push(character);
+        output.push(character);
     }
-    text.push('\'');
+    output.push('\'');
 }
 
-fn value(rest: &mut &str, depth: usize) -> Result<Json, String> {
+/// Parses a value at the start of `rest`, and advances `rest` past it.
+fn read_value(rest: &mut &str, depth: usize) -> Result<Json, String> {
     if depth > DEPTH {
         return Err(format!("lists and objects may be {DEPTH} deep"));
     }
-    if take(rest, "!(") {
+    if consume(rest, "!(") {
         let mut items = Vec::new();
-        while !take(rest, ")") {
-            items.push(value(rest, depth + 1)?);
-            between(rest)?;
+        while !consume(rest, ")") {
+            items.push(read_value(rest, depth + 1)?);
+            expect_separator(rest)?;
         }
         return Ok(Json::Array(items));
     }
-    if take(rest, "(") {
+    if consume(rest, "(") {
         let mut fields = Map::new();
-        while !take(rest, ")") {
-            let (name, _) = words(rest)?;
-            if !take(rest, ":") {
+        while !consume(rest, ")") {
+            let (name, _) = read_string(rest)?;
+            if !consume(rest, ":") {
                 return Err(format!("a colon must come after {name:?}"));
             }
-            fields.insert(name, value(rest, depth + 1)?);
-            between(rest)?;
+            fields.insert(name, read_value(rest, depth + 1)?);
+            expect_separator(rest)?;
         }
         return Ok(Json::Object(fields));
     }
-    let (words, is_quoted) = words(rest)?;
-    let json = (!is_quoted).then(|| serde_json::from_str(&words).ok());
-    Ok(json.flatten().unwrap_or(Json::String(words)))
+    let (string, is_quoted) = read_string(rest)?;
+    let json = (!is_quoted).then(|| serde_json::from_str(&string).ok());
+    Ok(json.flatten().unwrap_or(Json::String(string)))
 }
 
-/// After an item comes a comma or the end.
-fn between(rest: &mut &str) -> Result<(), String> {
-    if take(rest, ",") || rest.starts_with(')') {
+/// Consumes the comma after an item, unless the list or object ends there.
+fn expect_separator(rest: &mut &str) -> Result<(), String> {
+    if consume(rest, ",") || rest.starts_with(')') {
         Ok(())
     } else {
         Err("a closing parenthesis is missing".to_owned())
     }
 }
 
-fn take(rest: &mut &str, mark: &str) -> bool {
-    let after = rest.strip_prefix(mark);
+/// Advances `rest` past `prefix`, and returns whether it was there.
+fn consume(rest: &mut &str, prefix: &str) -> bool {
+    let after = rest.strip_prefix(prefix);
     *rest = after.unwrap_or(rest);
     after.is_some()
 }
 
-/// A text, and whether it was quoted.
-fn words(rest: &mut &str) -> Result<(String, bool), String> {
-    if !take(rest, "'") {
+/// Parses a string, and returns it with whether it was quoted.
+fn read_string(rest: &mut &str) -> Result<(String, bool), String> {
+    if !consume(rest, "'") {
         let end = rest.find(['(', ')', '!', '\'', ',', ':']);
-        let (words, after) = rest.split_at(end.unwrap_or(rest.len()));
+        let (string, after) = rest.split_at(end.unwrap_or(rest.len()));
         *rest = after;
-        return match words {
+        return match string {
             "" => Err("a value is missing".to_owned()),
-            words => Ok((words.to_owned(), false)),
+            string => Ok((string.to_owned(), false)),
         };
     }
-    let mut words = String::new();
+    let mut string = String::new();
     let mut characters = rest.char_indices();
-    while let Some((place, character)) = characters.next() {
+    while let Some((offset, character)) = characters.next() {
         match character {
             '\'' => {
-                *rest = &rest[place + 1..];
-                return Ok((words, true));
+                *rest = &rest[offset + 1..];
+                return Ok((string, true));
             }
-            '!' => words.extend(characters.next().map(|(_, escaped)| escaped)),
-            plain => words.push(plain),
+            '!' => string.extend(characters.next().map(|(_, escaped)| escaped)),
+            plain => string.push(plain),
         }
     }
     Err("a closing quote is missing".to_owned())

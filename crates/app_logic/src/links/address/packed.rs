@@ -1,4 +1,4 @@
-//! A whole scenario in an address: its text, compressed, in the letters that every address can hold.
+//! Packs a text, such as a whole scenario, for a URL: deflate, then URL-safe base64.
 
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
@@ -8,16 +8,20 @@ use replication::scenario::limits;
 
 use crate::writing;
 
-/// The slowest level: a scenario is small, and an address should be.
-const LEVEL: u8 = 10;
-/// The fastest level, for a text with more bytes than [`SMALL`]. The page writes an address after each change.
-const FAST: u8 = 1;
+/// The best and slowest compression level. Most scenarios are small, and URLs should be short.
+const BEST_LEVEL: u8 = 10;
+/// The fastest level, for a text above [`SMALL_BYTES_MAX`]. The page writes a URL after each change.
+const FAST_LEVEL: u8 = 1;
 /// How many bytes the slowest level packs in a few milliseconds.
-const SMALL: usize = 64 << 10;
+const SMALL_BYTES_MAX: usize = 64 << 10;
 
 /// Packs a text.
 pub fn pack(text: &str) -> String {
-    let level = if text.len() > SMALL { FAST } else { LEVEL };
+    let level = if text.len() > SMALL_BYTES_MAX {
+        FAST_LEVEL
+    } else {
+        BEST_LEVEL
+    };
     URL_SAFE_NO_PAD.encode(compress_to_vec(text.as_bytes(), level))
 }
 
@@ -29,7 +33,7 @@ pub fn unpack(packed: &str) -> Result<String, String> {
     let damaged = || "a part of the link is missing or was changed on its way".to_owned();
     let bytes = URL_SAFE_NO_PAD.decode(packed).map_err(|_| damaged())?;
     let text = decompress_to_vec_with_limit(&bytes, limits::FILE_BYTES).map_err(|_| damaged())?;
-    // The element packs a file as it is, in any encoding.
+    // The custom element `<replica-scope>` packs a file as it is, in any encoding.
     match str::from_utf8(&text) {
         Ok(text) if !text.contains('\0') => Ok(text.to_owned()),
         _ => writing::text_of(&text)

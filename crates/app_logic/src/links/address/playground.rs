@@ -1,4 +1,7 @@
-//! The playground's value in an address, as `playground?v=4&mode=sync&n=5&whatif=leader-crashes`.
+//! Writes and reads a [`Playground`] as URL parameters, such as `playground?v=4&mode=sync&n=5&whatif=leader-crashes`.
+//!
+//! Besides its mode and sliders, a playground has *extras* (a preset, fixes and single settings: `preset`, `fix` and `with`),
+//! faults that are injected into live traffic (`fault`), and the user's own *actions*, such as a crash (`do`).
 
 use playground::live::ROUND_MS_MAX;
 use playground::{
@@ -13,48 +16,37 @@ use replication::scenario::{Trigger, limits};
 use serde_json::{Map, Value as Json, json};
 use text::address::{PLAYGROUND, refusal};
 
+use super::changes::apply_valid_changes;
 use super::migration::migrated;
-use super::run::with_valid;
+use super::parameters::{FORMAT, MODES, PLAYGROUND_PARAMETERS, items, mentions_any};
 use super::{Address, CHANGES_MAX, Patch, StorySource, name_of, notation, one_of};
 use crate::scenario_changes::reshape::REGIONS;
 
-/// The parameter `v` of new links. All formats open the same simulation.
-pub(super) const FORMAT: u32 = 4;
-/// The parameters, in the order in which they are read.
-pub(super) const PARTS: [&str; 13] = [
-    "v", "whatif", "fault", "arranged", "preset", "n", "mode", "w", "r", "lag", "fix", "with", "do",
-];
-pub(super) const MODES: [(&str, Mode); 6] = [
-    ("async", Mode::Async),
-    ("semi-sync", Mode::SemiSync),
-    ("sync", Mode::Sync),
-    ("majority", Mode::Majority),
-    ("leaderless", Mode::Leaderless),
-    ("multi-leader", Mode::MultiLeader),
-];
-const PEOPLE: [(&str, u8); 3] = [("Alice", 0), ("Bob", 1), ("Carol", 2)];
-/// The fields of an action that name its operation, and whether each counts from that one's start.
-const MOMENTS: [(&str, bool); 2] = [("during", true), ("after", false)];
+const CLIENTS: [(&str, u8); 3] = [("Alice", 0), ("Bob", 1), ("Carol", 2)];
+/// The fields that time an action by an operation, and whether each counts from the operation's start.
+const TRIGGER_FIELDS: [(&str, bool); 2] = [("during", true), ("after", false)];
 
-/// The fields of a script entry that [`MOMENTS`] replace.
+/// The time fields of a script entry. An action has [`TRIGGER_FIELDS`] instead.
 const TIME_FIELDS: [&str; 3] = ["at_ms", "at_us", "once"];
 
-/// The address of a value. It leaves out what is as usual.
-pub(super) fn write(value: &Playground) -> Address {
-    let (setup, usual) = (value.setup, Playground::default());
-    let extras = Vec::from_iter(value.extras.iter().map(write_extra));
-    let extras_in = |part: &str| {
-        let own = extras.iter().filter(|(name, _)| *name == part);
-        Vec::from_iter(own.map(|(_, item)| item.clone()))
+/// The address of a playground. Parameters that have their default values are left out.
+pub(super) fn write(playground: &Playground) -> Address {
+    let (setup, default) = (playground.setup, Playground::default());
+    let extras = Vec::from_iter(playground.extras.iter().map(write_extra));
+    let extras_in = |parameter: &str| {
+        let matching = extras.iter().filter(|(name, _)| *name == parameter);
+        Vec::from_iter(matching.map(|(_, item)| item.clone()))
     };
     let preset = extras_in("preset").pop();
-    let implied = usual
+    // The sliders that a reader assumes from N and the mode.
+    let implied = default
         .setup
         .with_slider(Parameter::Copies, setup.n)
         .in_mode(setup.mode);
     // A preset moves the sliders, so beside one they are all written.
-    let number = |own: u32, implied: u32| (own != implied || preset.is_some()).then(|| json!(own));
-    let list = |mut items: Vec<Json>| {
+    let unless_implied =
+        |actual: u32, implied: u32| (actual != implied || preset.is_some()).then(|| json!(actual));
+    let item_or_list = |mut items: Vec<Json>| {
         if items.len() > 1 {
             Some(items.into())
         } else {
@@ -64,29 +56,29 @@ pub(super) fn write(value: &Playground) -> Address {
     let parts = [
         ("v", Some(json!(FORMAT))),
         ("mode", Some(json!(name_of(&setup.mode, &MODES)))),
-        ("n", number(setup.n, usual.setup.n)),
-        ("w", number(setup.w, implied.w)),
-        ("r", number(setup.r, implied.r)),
-        ("lag", number(setup.lag_ms, implied.lag_ms)),
+        ("n", unless_implied(setup.n, default.setup.n)),
+        ("w", unless_implied(setup.w, implied.w)),
+        ("r", unless_implied(setup.r, implied.r)),
+        ("lag", unless_implied(setup.lag_ms, implied.lag_ms)),
         (
             "whatif",
-            (value.scene() != usual.scene()).then(|| json!(value.scene().id())),
+            (playground.scene() != default.scene()).then(|| json!(playground.scene().id())),
         ),
         (
             "fault",
-            list(value.injections.iter().map(write_injection).collect()),
+            item_or_list(playground.injections.iter().map(write_injection).collect()),
         ),
-        ("arranged", value.is_arranged.then(|| json!(1))),
+        ("arranged", playground.is_arranged.then(|| json!(1))),
         ("preset", preset.clone()),
-        ("fix", list(extras_in("fix"))),
-        ("with", list(extras_in("with"))),
+        ("fix", item_or_list(extras_in("fix"))),
+        ("with", item_or_list(extras_in("with"))),
         (
             "do",
-            list(
-                value
+            item_or_list(
+                playground
                     .actions
                     .iter()
-                    .map(|action| write_action(value, action))
+                    .map(|action| write_action(playground, action))
                     .collect(),
             ),
         ),
@@ -95,9 +87,9 @@ pub(super) fn write(value: &Playground) -> Address {
         story: StorySource::Named(PLAYGROUND.to_owned()),
         playground: parts
             .into_iter()
-            .filter_map(|(name, value)| Some((name, value?)))
+            .filter_map(|(name, json)| Some((name, json?)))
             .collect(),
-        seed: (value.seed != usual.seed).then_some(value.seed),
+        seed: (playground.seed != default.seed).then_some(playground.seed),
         ..Address::default()
     }
 }
@@ -118,70 +110,71 @@ pub(super) fn write_extra(extra: &Extra) -> (&'static str, Json) {
     }
 }
 
-/// The items of a parameter, which may be a list or be repeated.
-pub(super) fn items<'a>(address: &'a Address, part: &'a str) -> impl Iterator<Item = &'a Json> {
-    let given = address
-        .playground
-        .iter()
-        .filter(move |(name, _)| *name == part);
-    given.flat_map(|(_, given)| {
-        given
-            .as_array()
-            .map_or(std::slice::from_ref(given), Vec::as_slice)
-    })
-}
-
-/// The value of an address. Its `set=` applies last, as a change in the panel would.
+/// The playground that an address describes. Its `set=` applies last, as a change in the panel would.
 /// A bad parameter is skipped, and its error is added to `problems`.
 pub(super) fn read(address: &Address, problems: &mut Vec<String>) -> Playground {
-    let mut value = Playground::default();
-    value.seed = address.seed.unwrap_or(value.seed);
-    let has = |part: &str| address.playground.iter().any(|(name, _)| *name == part);
+    let mut playground = Playground::default();
+    playground.seed = address.seed.unwrap_or(playground.seed);
+    let has = |parameter: &str| {
+        address
+            .playground
+            .iter()
+            .any(|(name, _)| *name == parameter)
+    };
     if (has("fault") || address.lanes.is_some() || address.promise.is_some()) && !has("whatif") {
-        value = value.in_scene(PlaygroundScene::Live);
+        playground = playground.in_scene(PlaygroundScene::Live);
     }
-    let names_mode = address
+    let has_explicit_mode = address
         .playground
         .iter()
         .any(|(name, given)| *name == "mode" && MODES.iter().any(|(mode, _)| given == mode));
-    for name in PARTS {
+    for name in PLAYGROUND_PARAMETERS {
         for item in items(address, name) {
-            let mut next = value.clone();
-            match take(&mut next, name, item, names_mode) {
-                Ok(()) => value = next,
+            let mut next = playground.clone();
+            match apply_parameter(&mut next, name, item, has_explicit_mode) {
+                Ok(()) => playground = next,
                 Err(why) => problems.push(refusal(name, &notation::write(item), &why)),
             }
             if problems.len() > CHANGES_MAX {
-                return value;
+                return playground;
             }
         }
     }
-    let value = migrated(address, value);
+    let playground = migrated(address, playground);
     if address.changes.is_empty() {
-        return value;
+        return playground;
     }
     let apply = |changes: &[Patch]| {
         let changes = || {
             changes
                 .iter()
-                .map(|(pointer, value)| (pointer.as_str(), value.clone()))
+                .map(|(pointer, json)| (pointer.as_str(), json.clone()))
         };
-        value
+        playground
             .changed(&|fault_free| fault_free.with_all(changes()))
             .map_err(|why| why.to_string())
     };
-    with_valid("set", &address.changes, problems, &apply).unwrap_or(value)
+    apply_valid_changes("set", &address.changes, problems, &apply).unwrap_or(playground)
 }
 
-fn take(value: &mut Playground, name: &str, item: &Json, names_mode: bool) -> Result<(), String> {
-    let (text, setup) = (item.as_str().unwrap_or_default(), value.setup);
-    let quorum = named_quorum(item, setup.n.into()).filter(|_| matches!(name, "w" | "r"));
-    let whole = |least: u32, most: u32| {
+/// Applies one value of a parameter. Without an explicit mode, `w`, `r` and `fix` may change the mode, as the controls do.
+fn apply_parameter(
+    playground: &mut Playground,
+    name: &str,
+    item: &Json,
+    has_explicit_mode: bool,
+) -> Result<(), String> {
+    let (text, setup) = (item.as_str().unwrap_or_default(), playground.setup);
+    let quorum = match name {
+        "w" | "r" => named_quorum(item, setup.n.into()),
+        _ => None,
+    };
+    let number_in = |least: u32, most: u32| {
         let number = quorum
             .or(item.as_u64())
             .filter(|number| (least.into()..=most.into()).contains(number));
         number.map(|number| number as u32).ok_or_else(|| {
-            let why = reason_for_range(name, setup, names_mode);
+            let why = reason_for_range(name, setup, has_explicit_mode);
             if least == most {
                 format!("only {least} is allowed{why}")
             } else {
@@ -189,78 +182,89 @@ fn take(value: &mut Playground, name: &str, item: &Json, names_mode: bool) -> Re
             }
         })
     };
-    if value.extras.len() >= CHANGES_MAX {
+    if playground.extras.len() >= CHANGES_MAX {
         return Err(format!("at most {CHANGES_MAX} changes are allowed"));
     }
     match (name, setup.mode) {
-        ("v", _) => _ = whole(1, FORMAT)?,
-        ("whatif", _) => *value = value.in_scene(one_of(text, &PlaygroundScene::NAMED)?),
-        ("fault", _) => value.injections.push(read_injection(value, text)?),
+        ("v", _) => _ = number_in(1, FORMAT)?,
+        ("whatif", _) => *playground = playground.in_scene(one_of(text, &PlaygroundScene::NAMED)?),
+        ("fault", _) => playground
+            .injections
+            .push(read_injection(playground, text)?),
         ("arranged", _) => {
-            if value.activity() == Activity::Live || value.situation() != Situation::NothingFails {
+            if playground.activity() == Activity::Live
+                || playground.situation() != Situation::NothingFails
+            {
                 return Err(
                     "only whatif=nothing-fails, two-reads and chat can be arranged".to_owned(),
                 );
             }
-            value.is_arranged = whole(0, 1)? == 1;
+            playground.is_arranged = number_in(0, 1)? == 1;
         }
         ("preset", _) => {
-            *value = Preset::named(text)
-                .and_then(|preset| value.with_preset(&preset))
+            *playground = Preset::named(text)
+                .and_then(|preset| playground.with_preset(&preset))
                 .map_err(|why| why.message)?
         }
         ("n", _) => {
             let [least, _, most] = setup.slider_range(Parameter::Copies);
-            *value = value.with_slider(Parameter::Copies, whole(least, most)?);
+            *playground = playground.with_slider(Parameter::Copies, number_in(least, most)?);
         }
-        ("mode", _) => value.setup = setup.in_mode(one_of(text, &MODES)?),
-        ("w", Mode::SemiSync) if names_mode => value.setup.w = whole(2, setup.n)?,
-        ("w", mode) if names_mode && mode != Mode::Leaderless => _ = whole(setup.w, setup.w)?,
-        ("r", mode) if names_mode && mode != Mode::Leaderless => _ = whole(1, 1)?,
-        ("w", _) => *value = value.with_slider(Parameter::Write, whole(1, setup.n)?),
-        ("r", _) => value.setup = setup.with_slider(Parameter::Read, whole(1, setup.n)?),
-        ("lag", _) => value.setup.lag_ms = whole(0, *limits::LAG_MS.end() as u32)?,
+        ("mode", _) => playground.setup = setup.in_mode(one_of(text, &MODES)?),
+        ("w", Mode::SemiSync) if has_explicit_mode => playground.setup.w = number_in(2, setup.n)?,
+        ("w", mode) if has_explicit_mode && mode != Mode::Leaderless => {
+            _ = number_in(setup.w, setup.w)?
+        }
+        ("r", mode) if has_explicit_mode && mode != Mode::Leaderless => _ = number_in(1, 1)?,
+        ("w", _) => *playground = playground.with_slider(Parameter::Write, number_in(1, setup.n)?),
+        ("r", _) => playground.setup = setup.with_slider(Parameter::Read, number_in(1, setup.n)?),
+        ("lag", _) => playground.setup.lag_ms = number_in(0, *limits::LAG_MS.end() as u32)?,
         ("fix", _) => {
-            let fix = read_fix(item).ok_or_else(|| fixes_that_fit(value))?;
-            if names_mode {
-                value.extras.push(Extra::of_fix(&fix));
+            let fix = read_fix(item).ok_or_else(|| allowed_fixes_message(playground))?;
+            if has_explicit_mode {
+                playground.extras.push(Extra::of_fix(&fix));
             } else {
-                *value = value.with_fix(&fix).map_err(|why| why.to_string())?;
+                *playground = playground.with_fix(&fix).map_err(|why| why.to_string())?;
             }
         }
         ("with", _) => {
             let changes = patches(item).ok_or("settings are allowed, as (/network/jitter:5)")?;
-            let is_plausible = changes.iter().all(|(pointer, to)| is_declared(pointer, to));
-            value.extras.push(Extra::of_settings(changes));
+            let is_plausible = changes
+                .iter()
+                .all(|(pointer, value)| is_declared(pointer, value));
+            playground.extras.push(Extra::of_settings(changes));
             if !is_plausible {
-                in_some_mode(value, &|other| match other.round().extra_statuses.pop() {
-                    Some(ExtraStatus::Rejected(why)) => Some(why.to_string()),
-                    _ => None,
-                })?;
+                check_in_any_mode(
+                    playground,
+                    &|other| match other.round().extra_statuses.pop() {
+                        Some(ExtraStatus::Rejected(why)) => Some(why.to_string()),
+                        _ => None,
+                    },
+                )?;
             }
         }
-        _ if value.actions.len() == ACTIONS_MAX => {
+        _ if playground.actions.len() == ACTIONS_MAX => {
             return Err(format!("at most {ACTIONS_MAX} actions are allowed"));
         }
         _ => {
-            let action = read_action(value, item)?;
-            let mut alone = value.clone();
-            alone.actions = vec![action.clone()];
+            let action = read_action(playground, item)?;
+            let mut only_this_action = playground.clone();
+            only_this_action.actions = vec![action.clone()];
             if !names_optional_place(item) {
-                in_some_mode(&alone, &|other| {
+                check_in_any_mode(&only_this_action, &|other| {
                     other.round().left_out.pop().map(|why| why.message)
                 })?;
             }
-            value.actions.push(action);
+            playground.actions.push(action);
         }
     }
     Ok(())
 }
 
 /// The end of an error about a number: its unit, or why it has this range.
-fn reason_for_range(name: &str, setup: Setup, names_mode: bool) -> String {
+fn reason_for_range(name: &str, setup: Setup, has_explicit_mode: bool) -> String {
     let n = setup.n;
-    let mode = if names_mode {
+    let mode = if has_explicit_mode {
         setup.mode
     } else {
         Mode::Leaderless
@@ -282,16 +286,16 @@ fn reason_for_range(name: &str, setup: Setup, names_mode: bool) -> String {
     format!(", because {why}. For another {name}, leave out mode, or use mode=leaderless")
 }
 
-/// A value keeps what only another mode or more copies can use. What none can use is a mistake.
-fn in_some_mode(
-    value: &Playground,
+/// Fails only if `objection` has one in every mode, even with the most copies. A playground keeps what only another mode can use.
+fn check_in_any_mode(
+    playground: &Playground,
     objection: &dyn Fn(&Playground) -> Option<String>,
 ) -> Result<(), String> {
-    let Some(why) = objection(value) else {
+    let Some(why) = objection(playground) else {
         return Ok(());
     };
-    let largest: Setup = value.setup.with_slider(Parameter::Copies, u32::MAX);
-    let fits = |mode| objection(&value.with_setup(largest.in_mode(mode))).is_none();
+    let largest: Setup = playground.setup.with_slider(Parameter::Copies, u32::MAX);
+    let fits = |mode| objection(&playground.with_setup(largest.in_mode(mode))).is_none();
     if Mode::ALL.into_iter().any(fits) {
         Ok(())
     } else {
@@ -301,23 +305,17 @@ fn in_some_mode(
 
 /// Whether an action names a node or a region that only some settings have. A link keeps it after these have changed.
 fn names_optional_place(entry: &Json) -> bool {
-    names_any(entry, &["proxy", "manager", "manager 2", "manager 3"]) || names_any(entry, &REGIONS)
-}
-
-/// Whether one of these names stands anywhere in an action.
-pub(super) fn names_any(entry: &Json, names: &[&str]) -> bool {
-    match entry {
-        Json::Object(fields) => fields.values().any(|field| names_any(field, names)),
-        Json::Array(items) => items.iter().any(|item| names_any(item, names)),
-        text => names.iter().any(|name| text == name),
-    }
+    mentions_any(entry, &["proxy", "manager", "manager 2", "manager 3"])
+        || mentions_any(entry, &REGIONS)
 }
 
 /// Whether a setting can have this value in some scenario. A link keeps it even if no mode can use it now, because the
 /// preset, the regions or the scene that it needs are gone.
 fn is_declared(pointer: &str, value: &Json) -> bool {
     let has_settings = |object: &str| fields::settings().any(|field| field.object() == object);
-    if let Some(inner) = value.as_object().filter(|_| has_settings(pointer)) {
+    if let Some(inner) = value.as_object()
+        && has_settings(pointer)
+    {
         let mut inner = inner.iter();
         return inner.all(|(name, value)| is_declared(&format!("{pointer}/{name}"), value));
     }
@@ -335,7 +333,7 @@ fn is_declared(pointer: &str, value: &Json) -> bool {
     }
 }
 
-/// The contents of lists and objects are not checked.
+/// Whether a value has the declared type and range. The contents of lists and objects are not checked.
 fn has_form(value: &Json, form: &FieldForm) -> bool {
     match *form {
         FieldForm::Flag => value.is_boolean(),
@@ -372,10 +370,13 @@ pub(super) fn read_fix(item: &Json) -> Option<Fix> {
 }
 
 /// The end of an error about `fix`: the IDs of the fixes that change something in this playground.
-pub(super) fn fixes_that_fit(value: &Playground) -> String {
-    let (round, mode) = (value.round_without_faults().scenario, value.setup.mode);
+pub(super) fn allowed_fixes_message(playground: &Playground) -> String {
+    let (round, mode) = (
+        playground.round_without_faults().scenario,
+        playground.setup.mode,
+    );
     let fits = |fix: &Fix| {
-        let mut fixed = value.clone();
+        let mut fixed = playground.clone();
         fixed.extras.push(Extra::of_fix(fix));
         let mut fixed = fixed.round_without_faults();
         fixed.extra_statuses.pop() == Some(ExtraStatus::Whole) && differs(&fixed.scenario, &round)
@@ -388,7 +389,7 @@ pub(super) fn fixes_that_fit(value: &Playground) -> String {
     )
 }
 
-/// As `leader-crashes@12345`, with the time in milliseconds unless it is the usual one.
+/// Writes a fault as `leader-crashes@12345`, with the time in milliseconds unless it is the default.
 fn write_injection(Injection { situation, from_ms }: &Injection) -> Json {
     let name = situation.scene().id();
     json!(match *from_ms {
@@ -397,13 +398,13 @@ fn write_injection(Injection { situation, from_ms }: &Injection) -> Json {
     })
 }
 
-fn read_injection(value: &Playground, text: &str) -> Result<Injection, String> {
-    if value.activity() != Activity::Live {
+fn read_injection(playground: &Playground, text: &str) -> Result<Injection, String> {
+    if playground.activity() != Activity::Live {
         return Err(
             "only whatif=live takes a fault. For one payment, name it in whatif".to_owned(),
         );
     }
-    if value.injections.len() == INJECTIONS_MAX {
+    if playground.injections.len() == INJECTIONS_MAX {
         return Err(format!("at most {INJECTIONS_MAX} faults are allowed"));
     }
     let (name, time) = text
@@ -412,7 +413,10 @@ fn read_injection(value: &Playground, text: &str) -> Result<Injection, String> {
     let situations = Activity::Live.situations().iter();
     let named = Vec::from_iter(situations.map(|situation| (situation.scene().id(), *situation)));
     let situation = one_of(name, &named)?;
-    let earliest_ms = value.injections.last().map_or(0, |last| last.from_ms + 1);
+    let earliest_ms = playground
+        .injections
+        .last()
+        .map_or(0, |last| last.from_ms + 1);
     let from_ms = time
         .map_or(Some(Injection::USUAL_MS), |time| time.parse().ok())
         .filter(|ms| (earliest_ms..=ROUND_MS_MAX).contains(ms))
@@ -424,12 +428,16 @@ fn read_injection(value: &Playground, text: &str) -> Result<Injection, String> {
     Ok(Injection { situation, from_ms })
 }
 
-pub(super) fn write_action(value: &Playground, timed: &TimedAction) -> Json {
+pub(super) fn write_action(playground: &Playground, timed: &TimedAction) -> Json {
     let mut item = timed.action.url_entry();
     if let Some(Trigger { op, begun, wait_us }) = timed.when {
-        item[name_of(&begun, &MOMENTS)] = match op.number.checked_sub(OpId::SCRIPTED) {
-            Some(number) => json!(format!("{}-{}", name_of(&op.client.0, &PEOPLE), number + 1)),
-            None if op == value.main_write() => json!("write"),
+        item[name_of(&begun, &TRIGGER_FIELDS)] = match op.number.checked_sub(OpId::SCRIPTED) {
+            Some(number) => json!(format!(
+                "{}-{}",
+                name_of(&op.client.0, &CLIENTS),
+                number + 1
+            )),
+            None if op == playground.main_write() => json!("write"),
             None => json!("read"),
         };
         if wait_us != 1 {
@@ -439,34 +447,38 @@ pub(super) fn write_action(value: &Playground, timed: &TimedAction) -> Json {
     item
 }
 
-fn read_action(value: &Playground, item: &Json) -> Result<TimedAction, String> {
+fn read_action(playground: &Playground, item: &Json) -> Result<TimedAction, String> {
     let mut fields = item
         .as_object()
         .ok_or("a script entry without its time is allowed, as (crash:F1,after:write)")?
         .clone();
     let operation = |name: &str| match name {
-        "write" => Some(value.main_write()),
-        "read" => Some(value.last_operation()),
+        "write" => Some(playground.main_write()),
+        "read" => Some(playground.last_operation()),
         _ => {
             let (who, number) = name.split_once('-')?;
             Some(OpId {
-                client: ClientId(one_of(who, &PEOPLE).ok()?),
+                client: ClientId(one_of(who, &CLIENTS).ok()?),
                 number: OpId::SCRIPTED + u32::from(number.parse::<u8>().ok()?.checked_sub(1)?),
             })
         }
     };
     let has = |field: &str| fields.contains_key(field);
-    let moments = MOMENTS.iter().filter(|(field, _)| has(field)).count();
-    if TIME_FIELDS.into_iter().any(has) || moments > 1 || moments == 0 && has("wait_us") {
+    let trigger_count = TRIGGER_FIELDS
+        .iter()
+        .filter(|(field, _)| has(field))
+        .count();
+    if TIME_FIELDS.into_iter().any(has) || trigger_count > 1 || trigger_count == 0 && has("wait_us")
+    {
         return Err("the time of an action is either during or after an operation, plus any wait_us. For 15 s into live traffic, write (crash:F1,during:write,wait_us:15000000)".to_owned());
     }
-    let of_script = SCRIPT_ENTRY_FIELDS
+    let script_fields = SCRIPT_ENTRY_FIELDS
         .iter()
         .filter(|field| !TIME_FIELDS.contains(field));
     let allowed = Vec::from_iter(
         ["during", "after", "wait_us"]
             .iter()
-            .chain(of_script)
+            .chain(script_fields)
             .copied(),
     );
     if let Some(unknown) = fields
@@ -480,7 +492,7 @@ fn read_action(value: &Playground, item: &Json) -> Result<TimedAction, String> {
         ));
     }
     let mut when = None;
-    if let Some((name, begun)) = MOMENTS
+    if let Some((name, begun)) = TRIGGER_FIELDS
         .iter()
         .find_map(|(field, begun)| Some((fields.shift_remove(*field)?, *begun)))
     {

@@ -1,4 +1,6 @@
-//! From an address to a run, and back.
+//! Converts between an [`Address`] (a parsed URL fragment) and a run: opens the run that a URL names, and builds a run's URL.
+//!
+//! A *story* is a scenario as its author wrote it. A URL names or contains a story, and lists the changes to it.
 
 use std::rc::Rc;
 use std::sync::Arc;
@@ -7,57 +9,54 @@ use playback::cached_run::FigureCaption;
 use playback::violations::violation_at;
 use playground::{Activity, Playground, Selection};
 
-use crate::store::Branches;
 use replication::fixes::{self, Locks, from_the_start};
 use replication::primitives::time::SimTime;
 use replication::run::ENGINE;
-use replication::scenario::{Scenario, ScenarioError};
+use replication::scenario::Scenario;
 use replication::trace::{Record, fingerprint};
 use serde_json::{Value as Json, json};
 use text::address::{PLAYGROUND, refusal};
 use text::tr;
 
-use super::changes::between;
+use super::changes::{NARRATIVE_FIELDS, apply_valid_changes, between, patched};
 use super::{
-    Address, CHANGES_MAX, LinkedMoment, Made, Patch, StorySource, captions, in_ms, open_saved,
-    selection, unused, written_change,
+    Address, CHANGES_MAX, LinkedMoment, Made, StorySource, captions, format_ms, open_saved,
+    selection, unused,
 };
 use crate::edit::story::without_narration;
 use crate::edit::{CursorTarget, Edit, Start};
 use crate::store::{
-    Comparison, NewRun, NewStory, NextRun, PageState, SecondRun, normalized_traffic,
+    Branches, Comparison, NewRun, NewStory, NextRun, PageState, SecondRun, normalized_traffic,
 };
 use crate::writing;
 
-/// If its changes take more characters than this, an address has the whole scenario, packed.
-const READABLE: usize = 400;
-/// Where a scenario names the knobs that its story is about.
-const KNOBS: &str = "/knobs";
-/// What is told of a run, which two runs side by side don't show. So an address does not say it of the second one.
-pub(super) const TOLD: [&str; 4] = ["title", "story", "narration", "expect"];
-/// How many records before the moment of a link speak for the run. Each has its number and its time, so that they differ, too,
-/// if something differed before them.
-const RECORDS: usize = 500;
-/// The key moments that the library names, by story, in microseconds.
+/// If a URL with changes would be longer than this, it contains the whole scenario instead, packed.
+const READABLE_CHARS_MAX: usize = 400;
+/// Where a scenario lists the settings whose controls are shown beside the stage.
+const KNOBS_POINTER: &str = "/knobs";
+/// How many trace records before the moment of a link go into its fingerprint. Each has its number and its time, so an
+/// earlier difference shows in them too.
+const FINGERPRINT_RECORDS: usize = 500;
+/// The key moment of each built-in story that has one, in microseconds. `build.rs` takes them from the library's index.
 const KEY_MOMENTS: &[(&str, u64)] = &include!(concat!(env!("OUT_DIR"), "/key_moments.rs"));
 
-/// The runs that an address names.
+/// The run that a URL names, with everything else that the URL sets up.
 pub struct Opened {
-    /// The run.
+    /// The run's scenario, with the URL's changes and seed.
     pub scenario: Arc<Scenario>,
-    /// The value that it was made from, if the address has one.
+    /// The playground that has generated the scenario, if the URL describes one.
     pub playground: Option<Playground>,
-    /// What it is called: [`Branches::ORIGINAL_NAME`], or how it differs from that.
+    /// The run's name: [`Branches::ORIGINAL_NAME`], or how it differs from the story.
     pub name: String,
-    /// The one beside it, if two are compared.
+    /// The second run, if two are shown side by side.
     pub beside: Option<Comparison>,
-    /// The story, if it has a narration and the run does not, because the address changes it.
+    /// The unchanged story, if the run has lost the story's narration because the URL changes it.
     pub told: Option<Arc<Scenario>>,
-    /// Where it stands at first. A key moment that the library names is a time here.
+    /// Where the cursor starts. A key moment that the library lists is already resolved to a time.
     pub at: Option<LinkedMoment>,
     /// The author's captions, for this run and for changes of it.
     pub captions: Vec<FigureCaption>,
-    /// The author's choice of the playground's controls and lanes.
+    /// The author's choice of the playground's controls and promise cards.
     pub selection: Selection,
     /// An error for each parameter that the story rejects. The others apply.
     pub problems: Vec<String>,
@@ -87,7 +86,7 @@ impl Opened {
     }
 }
 
-/// Opens the run that an address names. `text` is that of its story.
+/// Opens the run that an address names. `text` is the source of its story.
 ///
 /// # Errors
 /// As [`open_saved`], and if any parameter is rejected.
@@ -96,7 +95,7 @@ pub fn open(address: &Address, text: &str) -> Result<Opened, String> {
     opened.problems.first().cloned().map_or(Ok(opened), Err)
 }
 
-/// The same for a story that has been read. It skips the parameters that the story rejects.
+/// Opens the run that an address names, given its parsed story. Parameters that the story rejects are skipped.
 ///
 /// # Errors
 /// If the story can't be changed at all.
@@ -107,25 +106,33 @@ pub fn open_story(address: &Address, story: Scenario) -> Result<Opened, String> 
     let story = playground.as_ref().map_or(story, Playground::scenario);
     let mut scenario = story.clone();
     if !address.changes.is_empty() && playground.is_none() {
-        let untold = without_narration(&scenario).map_err(in_words)?;
-        scenario = with_valid("set", &address.changes, &mut problems, &|changes| {
-            changed(&untold, changes)
+        let unnarrated = without_narration(&scenario).map_err(|error| error.to_string())?;
+        scenario = apply_valid_changes("set", &address.changes, &mut problems, &|changes| {
+            patched(&unnarrated, changes)
         })
         .unwrap_or(scenario);
     }
     if let Some(seed) = address.seed {
-        scenario = scenario.with("/seed", json!(seed)).map_err(in_words)?;
+        scenario = scenario
+            .with("/seed", json!(seed))
+            .map_err(|error| error.to_string())?;
     }
     let activity = Activity::of(&scenario);
     let selection = selection::read(address, &scenario, &mut problems);
-    if let Some(knobs) = address.knobs.as_ref().filter(|_| activity.is_none()) {
+    if activity.is_none()
+        && let Some(knobs) = &address.knobs
+    {
         let mut knobs = knobs.clone();
-        // Only the exercise itself can open a knob.
-        if let Some(locks) = Locks::of(&story).filter(|_| scenario.goal.is_some()) {
-            knobs.retain(|it| story.knobs.contains(it) || !locks.forbid(std::slice::from_ref(it)));
+        // A URL can't add the knob for a setting that the exercise has locked.
+        if scenario.goal.is_some()
+            && let Some(locks) = Locks::of(&story)
+        {
+            knobs.retain(|knob| {
+                story.knobs.contains(knob) || !locks.forbid(std::slice::from_ref(knob))
+            });
         }
-        match scenario.with(KNOBS, json!(knobs)) {
-            Ok(offering) => scenario = offering,
+        match scenario.with(KNOBS_POINTER, json!(knobs)) {
+            Ok(with_knobs) => scenario = with_knobs,
             Err(why) => problems.push(refusal("knobs", &knobs.join(","), &why.message)),
         }
     }
@@ -133,38 +140,42 @@ pub fn open_story(address: &Address, story: Scenario) -> Result<Opened, String> 
         None => None,
         Some([]) => Some(Comparison::Choosing),
         Some(changes) => {
-            let untold = without_narration(&scenario).map_err(in_words)?;
-            with_valid("beside", changes, &mut problems, &|changes| {
-                changed(&untold, changes)
+            let unnarrated = without_narration(&scenario).map_err(|error| error.to_string())?;
+            apply_valid_changes("beside", changes, &mut problems, &|changes| {
+                patched(&unnarrated, changes)
             })
-            .map(|mut rival| {
-                let name = if rival.seed != story.seed || fixes::differs(&story, &rival) {
-                    difference(&scenario, &rival)
+            .map(|mut second| {
+                let name = if second.seed != story.seed || fixes::differs(&story, &second) {
+                    second_run_name(&scenario, &second)
                 } else {
-                    // With its own words.
-                    rival = story.clone();
+                    // The second run is the unchanged story, so it keeps its narration.
+                    second = story.clone();
                     tr(Branches::ORIGINAL_NAME).to_owned()
                 };
                 Comparison::With(SecondRun {
                     name,
-                    seed: rival.seed,
-                    scenario: Arc::new(rival),
+                    seed: second.seed,
+                    scenario: Arc::new(second),
                     branch: None,
                 })
             })
         }
     };
-    let differs = fixes::differs(&story, &scenario);
-    let is_story = !differs && story.seed == scenario.seed;
-    let name = match differs {
-        _ if is_story => tr(Branches::ORIGINAL_NAME).to_owned(),
-        false => narration::describe_change(&story, &scenario, (story.seed, scenario.seed)),
-        // Another setting says more than another seed.
-        true => narration::describe_change(&story, &scenario, (0, 0)),
+    let has_other_settings = fixes::differs(&story, &scenario);
+    let is_unchanged = !has_other_settings && story.seed == scenario.seed;
+    let name = if is_unchanged {
+        tr(Branches::ORIGINAL_NAME).to_owned()
+    } else if has_other_settings {
+        // Another setting says more than another seed, so the seeds are passed as equal.
+        narration::describe_change(&story, &scenario, (0, 0))
+    } else {
+        narration::describe_change(&story, &scenario, (story.seed, scenario.seed))
     };
-    let is_untold = !scenario.is_narrated() && story.is_narrated();
-    let listed = match (&address.story, address.at) {
-        (StorySource::Named(file), Some(LinkedMoment::Key)) if is_story => listed_key_moment(file),
+    let has_lost_narration = !scenario.is_narrated() && story.is_narrated();
+    let key_moment = match (&address.story, address.at) {
+        (StorySource::Named(file), Some(LinkedMoment::Key)) if is_unchanged => {
+            listed_key_moment(file)
+        }
         _ => None,
     };
     problems.extend(
@@ -177,15 +188,19 @@ pub fn open_story(address: &Address, story: Scenario) -> Result<Opened, String> 
         && activity == Some(Activity::Live)
         && at > scenario.limits.time
     {
-        let end = in_ms(scenario.limits.time);
+        let end = format_ms(scenario.limits.time);
         let allowed =
             format!("a time up to {end} is allowed, where this round of live traffic ends");
-        problems.push(refusal("at", &in_ms(at), &allowed));
+        problems.push(refusal("at", &format_ms(at), &allowed));
     }
     let captions = address.captions.as_ref().map_or_else(Vec::new, |lines| {
-        let value = (playground.clone()).or_else(|| Playground::of_document(&scenario, 0));
-        let subject = value.as_ref().and_then(normalized_traffic);
-        captions::read(subject.as_ref().unwrap_or(&scenario), lines, &mut problems)
+        let generator = (playground.clone()).or_else(|| Playground::of_document(&scenario, 0));
+        let normalized = generator.as_ref().and_then(normalized_traffic);
+        captions::read(
+            normalized.as_ref().unwrap_or(&scenario),
+            lines,
+            &mut problems,
+        )
     });
     let mut warnings = captions::warnings(&captions, &scenario);
     if activity.is_some() {
@@ -197,11 +212,11 @@ pub fn open_story(address: &Address, story: Scenario) -> Result<Opened, String> 
         selection,
         problems,
         playground,
-        at: listed.map(LinkedMoment::Time).or(address.at),
+        at: key_moment.map(LinkedMoment::Time).or(address.at),
         scenario: Arc::new(scenario),
         name,
         beside,
-        told: is_untold.then(|| Arc::new(story)),
+        told: has_lost_narration.then(|| Arc::new(story)),
     })
 }
 
@@ -211,181 +226,139 @@ pub fn listed_key_moment(name: &str) -> Option<SimTime> {
     Some(SimTime(*us))
 }
 
-/// Applies the valid changes of a parameter, and adds an error for each of the others to `problems`. `None` if none is valid.
-pub(super) fn with_valid<T>(
-    parameter: &str,
-    changes: &[Patch],
-    problems: &mut Vec<String>,
-    apply: &dyn Fn(&[Patch]) -> Result<T, String>,
-) -> Option<T> {
-    let why = match apply(changes) {
-        Ok(changed) => return Some(changed),
-        Err(why) => why,
-    };
-    let mut report =
-        |change, why: &str| problems.push(refusal(parameter, &written_change(change), why));
-    // Some changes are valid only together, so first look for a single bad one.
-    for (index, change) in changes.iter().enumerate().rev() {
-        let others = [&changes[..index], &changes[index + 1..]].concat();
-        if let Ok(changed) = apply(&others) {
-            report(change, &why);
-            return (!others.is_empty()).then_some(changed);
-        }
+/// The name of a second run. If it is one of the variants that the page offers for comparison, it has that variant's name.
+fn second_run_name(scenario: &Scenario, second: &Scenario) -> String {
+    if scenario.seed == second.seed
+        && let Some(variant) = fixes::variant_to(scenario, second)
+    {
+        return variant.name;
     }
-    let (mut valid, mut result) = (Vec::new(), None);
-    for change in changes {
-        valid.push(change.clone());
-        match apply(&valid) {
-            Ok(changed) => result = Some(changed),
-            Err(why) => {
-                valid.pop();
-                report(change, &why);
-            }
-        }
-    }
-    result
+    narration::describe_change(scenario, second, (scenario.seed, second.seed))
 }
 
-/// What a run is called beside another one: as in the page's list of runs to compare with, if it is there.
-fn difference(scenario: &Scenario, rival: &Scenario) -> String {
-    let variant = fixes::variant_to(scenario, rival).filter(|_| scenario.seed == rival.seed);
-    let words = || narration::describe_change(scenario, rival, (scenario.seed, rival.seed));
-    variant.map_or_else(words, |fix| fix.name)
-}
-
-pub(super) fn changed(scenario: &Scenario, changes: &[Patch]) -> Result<Scenario, String> {
-    let changes = changes.iter();
-    let changes = changes.map(|(pointer, value)| (pointer.as_str(), value.clone()));
-    scenario.with_all(changes).map_err(in_words)
-}
-
-fn in_words(refused: ScenarioError) -> String {
-    refused.to_string()
-}
-
-/// The address of the store's run at a moment. `base` is where its story came from, if that has an address. `records` are all up
-/// to that moment.
+/// The address of the open run at the time `now`. `base` is where its story came from, if a URL can name that. `records` is the
+/// trace up to `now`.
 pub fn of_run(
-    store: &PageState,
+    state: &PageState,
     base: Option<StorySource>,
     now: SimTime,
     records: &[Record],
 ) -> Address {
-    let run = seeded(&store.scenario, store.seed);
-    // A run that is packed whole becomes a story of its own, with its values as the locked ones.
-    let is_locked = store.scenario.goal.is_some() && Locks::of(&writing::story_of(store)).is_some();
-    let base = base.or_else(|| is_locked.then(|| StorySource::Text(store.story_text.to_string())));
-    // A round that has come as a document keeps that until the next click.
-    let value = store
+    let document = seeded(&state.scenario, state.seed);
+    // A run that is packed whole becomes a story of its own, which would lock the user's values instead of the exercise's.
+    let is_locked = state.scenario.goal.is_some() && Locks::of(&writing::story_of(state)).is_some();
+    let base = base.or_else(|| is_locked.then(|| StorySource::Text(state.story_text.to_string())));
+    // A round that was opened from a document may differ from what its playground generates, until the next click.
+    let playground = state
         .run
         .playground
         .as_ref()
-        .filter(|value| value.scenario().document == run);
-    let based = base
-        .filter(|_| value.is_none())
-        .and_then(|base| from_story(base, &store.story_text, &run));
-    let based = based.filter(|it| {
+        .filter(|playground| playground.scenario().document == document);
+    let changed_story = match base {
+        Some(base) if playground.is_none() => as_changed_story(base, &state.story_text, &document),
+        _ => None,
+    };
+    let changed_story = changed_story.filter(|address| {
         if is_locked {
-            it.changes.len() <= CHANGES_MAX
+            address.changes.len() <= CHANGES_MAX
         } else {
-            it.changes.is_empty() || it.to_string().len() <= READABLE
+            address.changes.is_empty() || address.to_string().len() <= READABLE_CHARS_MAX
         }
     });
-    let story = || {
-        let mut run = run.clone();
+    let packed_story = || {
+        let mut document = document.clone();
         if is_locked {
-            run["goal"] = Json::Null;
+            document["goal"] = Json::Null;
         }
         Address {
-            story: StorySource::Text(run.to_string()),
+            story: StorySource::Text(document.to_string()),
             ..Address::default()
         }
     };
-    let beside = store.comparison.as_ref().map(|beside| match beside {
+    let beside = state.comparison.as_ref().map(|beside| match beside {
         Comparison::Choosing => Vec::new(),
-        Comparison::With(rival) => {
-            let mut rival = seeded(&rival.scenario, rival.seed);
-            for field in TOLD {
-                rival[field] = run[field].clone();
+        Comparison::With(second) => {
+            let mut second = seeded(&second.scenario, second.seed);
+            for field in NARRATIVE_FIELDS {
+                second[field] = document[field].clone();
             }
-            between(&run, &rival).unwrap_or_default()
+            between(&document, &second).unwrap_or_default()
         }
     });
     // If nothing happens around the time limit, the cursor passes it before the run notices.
-    let now = now.min(store.scenario.limits.time);
+    let now = now.min(state.scenario.limits.time);
     let is_at_start = now == SimTime::ZERO;
-    let write = |(subject, seed): (Arc<Scenario>, u64)| {
-        let mut reached = store.captions.to_vec();
-        reached.retain(|caption| caption.at <= captions::end(caption, &store.scenario));
-        captions::write(&reached, &subject, &seeded(&subject, seed))
+    let write_captions = |(captioned, seed): (Arc<Scenario>, u64)| {
+        let mut reached = state.captions.to_vec();
+        reached.retain(|caption| caption.at <= captions::run_end(caption, &state.scenario));
+        captions::write(&reached, &captioned, &seeded(&captioned, seed))
     };
     let address = Address {
         beside,
-        captions: store.captioned_run().and_then(write),
+        captions: state.captioned_run().and_then(write_captions),
         at: (!is_at_start).then_some(LinkedMoment::Time(now)),
         made: (!is_at_start).then(|| Made::of(records)),
-        ..value
-            .map(|value| Address::of_playground(value))
-            .or(based)
-            .unwrap_or_else(story)
+        ..playground
+            .map(|playground| Address::of_playground(playground))
+            .or(changed_story)
+            .unwrap_or_else(packed_story)
     };
-    let Some(activity) = Activity::of(&store.scenario) else {
+    let Some(activity) = Activity::of(&state.scenario) else {
         return address;
     };
-    let mut selection = Selection::clone(&store.selection);
+    let mut selection = Selection::clone(&state.selection);
     // A link to the moment of a violation is about that one's promise, unless it names another.
-    if store.run.with(|run, _| violation_at(run, now)).is_some() {
+    if state.run.with(|run, _| violation_at(run, now)).is_some() {
         selection.promise = Some(selection.chosen());
     }
     address.with_selection(&selection, activity)
 }
 
-/// The address of the store's run from its start, with the visitor's settings in force from there on. `base` is as for
-/// [`of_run`].
-pub fn of_whole_run(store: &PageState, base: Option<StorySource>) -> Address {
-    if store.playground().is_some() {
-        return of_run(store, base, SimTime::ZERO, &[]);
+/// The address of the open run at its start, with the user's settings in force from the start. `base` is as for [`of_run`].
+pub fn of_whole_run(state: &PageState, base: Option<StorySource>) -> Address {
+    if state.playground().is_some() {
+        return of_run(state, base, SimTime::ZERO, &[]);
     }
-    let settled = |scenario: &Arc<Scenario>| {
+    let with_settings_from_start = |scenario: &Arc<Scenario>| {
         from_the_start(scenario).map_or_else(|_| Arc::clone(scenario), Arc::new)
     };
     let mut whole = PageState::open(
-        settled(&store.scenario),
-        store.seed,
-        store.story_text.clone(),
+        with_settings_from_start(&state.scenario),
+        state.seed,
+        state.story_text.clone(),
     );
-    whole.comparison.clone_from(&store.comparison);
-    whole.captions.clone_from(&store.captions);
-    if let Some(Comparison::With(rival)) = &mut whole.comparison {
-        rival.scenario = settled(&rival.scenario);
+    whole.comparison.clone_from(&state.comparison);
+    whole.captions.clone_from(&state.captions);
+    if let Some(Comparison::With(second)) = &mut whole.comparison {
+        second.scenario = with_settings_from_start(&second.scenario);
         // Two runs may differ only in the moment of a change.
-        if rival.seed == store.seed
-            && !fixes::differs(&rival.scenario, &whole.branches.current().scenario)
+        if second.seed == state.seed
+            && !fixes::differs(&second.scenario, &whole.branches.current().scenario)
         {
-            return of_run(store, base, SimTime::ZERO, &[]);
+            return of_run(state, base, SimTime::ZERO, &[]);
         }
     }
     of_run(&whole, base, SimTime::ZERO, &[])
 }
 
-/// The run as its story with changes; `None` if no changes lead there.
-fn from_story(story: StorySource, written: &str, run: &Json) -> Option<Address> {
-    let mut read = writing::read(written).ok()?;
-    let seed = run["seed"].as_u64().filter(|seed| *seed != read.seed);
+/// The address that describes the document `run` as its story plus changes. `None` if no changes lead there.
+fn as_changed_story(story: StorySource, story_text: &str, run: &Json) -> Option<Address> {
+    let mut original = writing::read(story_text).ok()?;
+    let seed = run["seed"].as_u64().filter(|seed| *seed != original.seed);
     if let Some(seed) = seed {
-        read = read.with("/seed", json!(seed)).ok()?;
+        original = original.with("/seed", json!(seed)).ok()?;
     }
-    let knobs = (run["knobs"] != read.document["knobs"]).then(|| run["knobs"].clone());
+    let knobs = (run["knobs"] != original.document["knobs"]).then(|| run["knobs"].clone());
     if let Some(knobs) = &knobs {
-        read = read.with(KNOBS, knobs.clone()).ok()?;
+        original = original.with(KNOBS_POINTER, knobs.clone()).ok()?;
     }
-    let mut changes = if read.document == *run {
+    let mut changes = if original.document == *run {
         Vec::new()
     } else {
-        between(&without_narration(&read).ok()?.document, run)?
+        between(&without_narration(&original).ok()?.document, run)?
     };
     if changes.is_empty() && story == StorySource::Named(PLAYGROUND.to_owned()) {
-        // Only a diff opens the round of 1.0 and 1.1.
+        // Only a URL with a change opens the round of releases 1.0 and 1.1, so this adds one without effect.
         changes.push(("/title".to_owned(), run["title"].clone()));
     }
     Some(Address {
@@ -400,7 +373,7 @@ fn from_story(story: StorySource, written: &str, run: &Json) -> Option<Address> 
     })
 }
 
-/// The document of a run: its seed may be another than the scenario's own.
+/// A scenario's document with this seed, which may differ from the scenario's own.
 pub(crate) fn seeded(scenario: &Scenario, seed: u64) -> Json {
     let mut document = scenario.document.clone();
     if seed != scenario.seed {
@@ -410,9 +383,9 @@ pub(crate) fn seeded(scenario: &Scenario, seed: u64) -> Json {
 }
 
 impl Made {
-    /// By this version, which saw these records up to the moment of the link.
+    /// The fingerprint of a trace up to the moment of a link, by this version of the simulator.
     pub fn of(records: &[Record]) -> Self {
-        let last = &records[records.len().saturating_sub(RECORDS)..];
+        let last = &records[records.len().saturating_sub(FINGERPRINT_RECORDS)..];
         let seen = u32::from_str_radix(&fingerprint(last)[..8], 16);
         Made {
             engine: ENGINE,
@@ -441,7 +414,7 @@ pub enum RunChange {
 }
 
 impl RunChange {
-    /// What to tell the visitor.
+    /// What to tell the user.
     pub fn message(self) -> &'static str {
         match self {
             RunChange::Corrected => tr!(

@@ -1,4 +1,7 @@
 //! Opens a story that somebody has saved or published, perhaps with an earlier release.
+//!
+//! A story can name a *preset*, which is the settings of a real system. Presets have numbered *editions*, as in `mongodb@4`.
+//! If the story names no edition and fails with the newest, older ones are tried.
 
 use replication::scenario::presets::{NEWEST_EDITION, without_edition};
 use text::address::Page;
@@ -9,24 +12,24 @@ use text_form::{Truth, best_edition, edition_of, preset_of, with_edition};
 use super::{Address, LinkedMoment, Opened, StorySource, open_story};
 use crate::writing;
 
-const PRESET: &str = "/preset";
+const PRESET_POINTER: &str = "/preset";
 
 /// A story that was opened.
 pub struct SavedStory {
-    /// Its runs.
+    /// The run, and what else the URL sets up.
     pub opened: Opened,
-    /// The text that they come from. If an older edition was chosen, it names that.
+    /// The story's text. If an older edition was chosen, the text names it.
     pub text: String,
-    /// That edition, as `mongodb@4`, if the newest one refuses the story.
+    /// The chosen edition, as `mongodb@4`, if the newest one refuses the story.
     pub older_preset: Option<String>,
-    /// What looks like a mistake in the text.
+    /// A warning about what looks like a mistake in the text.
     pub question: Option<String>,
-    /// Whether that is no mistake of its author: it expects a verdict that an older edition of its preset gave.
+    /// Whether the warning is due to a corrected preset: the story expects a verdict that an older edition gave.
     pub is_corrected: bool,
 }
 
 impl SavedStory {
-    /// Says that an older edition was chosen, if one was.
+    /// The notice that an older edition was chosen, if one was.
     pub fn edition_notice(&self) -> Option<String> {
         let preset = self.older_preset.as_ref()?;
         let newest = format!("{}@{NEWEST_EDITION}", without_edition(preset));
@@ -37,7 +40,7 @@ impl SavedStory {
 }
 
 impl StorySource {
-    /// A text for a link, with the edition of its preset.
+    /// Embeds a story's text in a link, and pins its preset to the newest edition.
     pub fn of_text(text: &str) -> Self {
         StorySource::Text(with_edition(text, NEWEST_EDITION).unwrap_or_else(|| text.to_owned()))
     }
@@ -51,7 +54,7 @@ pub fn needs_open_saved(address: &Address, text: &str) -> bool {
         .chain(address.beside.iter().flatten());
     writing::is_text_form(text)
         || text.contains("preset")
-        || changes.any(|(pointer, _)| pointer == PRESET)
+        || changes.any(|(pointer, _)| pointer == PRESET_POINTER)
 }
 
 /// Opens the run of an address. A preset without an edition is the newest, unless only an older one accepts the story and makes
@@ -60,21 +63,21 @@ pub fn needs_open_saved(address: &Address, text: &str) -> bool {
 /// # Errors
 /// Why the newest edition refuses it, if all do.
 pub fn open_saved(address: &Address, text: &str) -> Result<SavedStory, String> {
-    let newest = InEdition::of(address, text, NEWEST_EDITION).open();
-    let older = |edition| {
-        let older = InEdition::of(address, text, edition);
-        older.older_preset.is_some().then(|| older.open().ok())?
+    let newest = PinnedStory::new(address, text, NEWEST_EDITION).open();
+    let open_older = |edition| {
+        let pinned = PinnedStory::new(address, text, edition);
+        pinned.older_preset.is_some().then(|| pinned.open().ok())?
     };
     let has_false_verdict = matches!(newest, Ok((_, Truth::FalseVerdict)));
-    let mut story = best_edition(text, newest, Truth::FalseVerdict, older)?;
+    let mut story = best_edition(text, newest, Truth::FalseVerdict, open_older)?;
     story.is_corrected = has_false_verdict
         && (1..NEWEST_EDITION)
-            .filter_map(older)
+            .filter_map(open_older)
             .any(|(_, truth)| truth == Truth::True);
     Ok(story)
 }
 
-/// The address at which Write shows a text.
+/// The URL fragment that opens a text in the editor (the page Write).
 pub fn in_editor(text: &str) -> String {
     let story = StorySource::Text(text.to_owned());
     format!(
@@ -87,15 +90,15 @@ pub fn in_editor(text: &str) -> String {
     )
 }
 
-/// An address and its story, in which each bare name of a preset stands for one edition.
-struct InEdition {
+/// An address and its story's text, in which each preset without an edition is pinned to a given one.
+struct PinnedStory {
     address: Address,
     text: String,
     older_preset: Option<String>,
 }
 
-impl InEdition {
-    fn of(address: &Address, text: &str, edition: u32) -> Self {
+impl PinnedStory {
+    fn new(address: &Address, text: &str, edition: u32) -> Self {
         let (mut address, mut text, mut older_preset) = (address.clone(), text.to_owned(), None);
         if edition != NEWEST_EDITION {
             if let Some(pinned) = with_edition(&text, edition)
@@ -107,19 +110,20 @@ impl InEdition {
                 .changes
                 .iter_mut()
                 .chain(address.beside.iter_mut().flatten());
-            for (_, name) in changes.filter(|(pointer, _)| pointer == PRESET) {
+            for (_, name) in changes.filter(|(pointer, _)| pointer == PRESET_POINTER) {
                 if let Some(pinned) = name.as_str().and_then(|name| edition_of(name, edition)) {
                     (*name, older_preset) = (pinned.as_str().into(), Some(pinned));
                 }
             }
         }
-        InEdition {
+        PinnedStory {
             address,
             text,
             older_preset,
         }
     }
 
+    /// Opens the story, and returns how much of what its text claims is true of its run.
     fn open(&self) -> Result<(SavedStory, Truth), String> {
         let (scenario, figure) = writing::read_with_figure(&self.text)?;
         let mut opened = open_story(&self.address, scenario)?;

@@ -1,13 +1,15 @@
-//! The parameters `knobs`, `choices`, `lanes` and `promise` in the playground, as
-//! `knobs=mode&choices=async,sync&lanes=read-your-writes`.
+//! The URL parameters with which an author selects what an embedded playground shows: its controls (`knobs`), their options
+//! (`choices`), the promise cards of live traffic (`lanes`), and the selected card (`promise`).
+//!
+//! For example: `knobs=mode&choices=async,sync&lanes=read-your-writes`.
 
 use playground::{Activity, Control, Mode, Playground, Selection, Setup};
 use replication::promise::Promise;
 use replication::scenario::{Scenario, fields, limits};
 use text::address::refusal;
 
-use super::normalize::among;
-use super::playground::MODES;
+use super::parameters::MODES;
+use super::spelling::match_name;
 use super::{Address, name_of, one_of};
 use crate::knobs::{Board, narrow, story_knobs};
 
@@ -20,13 +22,14 @@ pub(super) const LANES: [(&str, Promise); 3] = [
 ];
 
 impl Address {
-    /// The same with the choice of a figure's author. Only live traffic has cards to choose.
+    /// Adds an author's selection to the address. Only live traffic has cards to select.
     #[must_use]
     pub fn with_selection(self, selection: &Selection, activity: Activity) -> Self {
-        let name = |control: &Control| match Control::USUAL.iter().position(|it| it == control) {
-            Some(index) => CONTROLS[index].to_owned(),
-            None => control.name().to_owned(),
-        };
+        let name =
+            |control: &Control| match Control::USUAL.iter().position(|usual| usual == control) {
+                Some(index) => CONTROLS[index].to_owned(),
+                None => control.name().to_owned(),
+            };
         let controls = selection.controls.as_ref();
         let modes = selection
             .modes
@@ -35,16 +38,20 @@ impl Address {
             .map(|mode| name_of(mode, &MODES));
         let choices =
             Vec::from_iter(modes.chain(selection.menu_choices.iter().map(String::as_str)));
+        let (lanes, promise) = match activity {
+            Activity::Live => (selection.lanes.clone(), selection.promise),
+            Activity::Payment(_) => (None, None),
+        };
         Address {
             choices: (!choices.is_empty()).then(|| choices.join(",")),
             knobs: controls.map(|controls| controls.iter().map(name).collect()),
-            lanes: (selection.lanes.clone()).filter(|_| activity == Activity::Live),
-            promise: selection.promise.filter(|_| activity == Activity::Live),
+            lanes,
+            promise,
             ..self
         }
     }
 
-    /// Whether it chooses lanes or controls by name, which no link of 1.0 or 1.1 does.
+    /// Whether the address selects cards or controls by name, which no link of releases 1.0 and 1.1 does.
     pub(super) fn has_named_selection(&self) -> bool {
         let mut knobs = self.knobs.iter().flatten();
         self.lanes.is_some()
@@ -104,29 +111,30 @@ pub(super) fn read(address: &Address, round: &Scenario, problems: &mut Vec<Strin
 /// Sorts `choices` into modes and the values of menus. A word such as `majority` can be both, and then belongs to the menu.
 fn add_choices(selection: &mut Selection, choices: &str, round: &Scenario) {
     for choice in choices.split(',').filter(|choice| !choice.is_empty()) {
-        let mode =
-            among(choice, &MODES.map(|(name, _)| name)).and_then(|name| one_of(name, &MODES).ok());
-        match mode.filter(|_| !is_in_menu(choice, selection, round)) {
-            Some(mode) => {
-                // The reader can always go back to the mode in which the figure begins.
-                let modes = selection
-                    .modes
-                    .get_or_insert_with(|| vec![Setup::of(round).mode]);
-                if !modes.contains(&mode) {
-                    modes.push(mode);
-                }
+        let mode = match_name(choice, &MODES.map(|(name, _)| name))
+            .and_then(|name| one_of(name, &MODES).ok());
+        if let Some(mode) = mode
+            && !is_in_menu(choice, selection, round)
+        {
+            // The reader can always go back to the mode in which the figure begins.
+            let modes = selection
+                .modes
+                .get_or_insert_with(|| vec![Setup::of(round).mode]);
+            if !modes.contains(&mode) {
+                modes.push(mode);
             }
-            None => selection.menu_choices.push(choice.to_owned()),
+        } else {
+            selection.menu_choices.push(choice.to_owned());
         }
     }
 }
 
 /// Whether one of the selected settings has a menu with this value.
 pub(super) fn is_in_menu(choice: &str, selection: &Selection, round: &Scenario) -> bool {
-    let mut offering = round.clone();
-    offering.knobs = selection.settings();
-    !offering.knobs.is_empty()
-        && narrow(&mut story_knobs(&Board::at_start(&offering)), choice).is_ok()
+    let mut with_knobs = round.clone();
+    with_knobs.knobs = selection.settings();
+    !with_knobs.knobs.is_empty()
+        && narrow(&mut story_knobs(&Board::at_start(&with_knobs)), choice).is_ok()
 }
 
 fn read_control(name: &str, round: &Scenario) -> Result<Control, String> {
@@ -140,7 +148,7 @@ fn read_control(name: &str, round: &Scenario) -> Result<Control, String> {
         fields::REPLICATION_LAG_MS.pointer,
     ];
     let by_pointer = pointers.into_iter().zip(Control::USUAL);
-    match named.chain(by_pointer).find(|(each, _)| *each == name) {
+    match named.chain(by_pointer).find(|(known, _)| *known == name) {
         Some((_, control)) => Ok(control),
         None if name.starts_with('/') && has_knob(name, round) => {
             Ok(Control::Setting(name.to_owned()))

@@ -1,24 +1,24 @@
-//! What somebody copies to have a run elsewhere.
+//! Builds the link to a run, and the HTML that embeds it in another page as a *figure*: an `<iframe>`, or a `<replica-scope>`.
 
 use text::address::{decoded, encoded};
 use text::escape;
 
 use super::{Address, Patch, StorySource, ViewMode, notation, packed};
 
-/// The pieces of text that lead to a run, for those who copy them.
+/// The texts that the Share dialog offers for copying.
 #[derive(Debug, PartialEq, Eq)]
 pub struct ShareTexts {
-    /// The address of the run in the whole page.
+    /// The URL of the run in the whole page.
     pub link: String,
-    /// The address of the figure.
+    /// The URL of the figure.
     pub figure_url: String,
-    /// A frame with the figure.
+    /// HTML with the figure in an `<iframe>`.
     pub frame: String,
-    /// The same as an element, for pages that may load a script.
+    /// HTML with the figure as a custom element, for pages that may load a script.
     pub element: String,
 }
 
-/// The height that a figure asks for, in pixels. It fills a frame of any other height too.
+/// The preferred height of a figure in a wide and in a narrow frame, in pixels. A figure fills a frame of any other height too.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct FigureHeight {
     wide: u32,
@@ -29,12 +29,15 @@ impl FigureHeight {
     /// Below this width, settings and two runs stand below one another.
     const WIDE_FROM: u32 = 600;
 
-    /// One run and two runs fit on a slide of reveal.js, which is 700 high. `learn.css` reserves the same room.
+    /// `is_pair` is whether two runs are compared. Wide figures fit on a reveal.js slide, which is 700 px high. `learn.css`
+    /// reserves the same heights.
     pub fn of(is_exercise: bool, is_pair: bool) -> Self {
-        let (wide, narrow) = match (is_pair, is_exercise) {
-            (true, _) => (670, 1080),
-            (_, true) => (700, 880),
-            _ => (640, 700),
+        let (wide, narrow) = if is_pair {
+            (670, 1080)
+        } else if is_exercise {
+            (700, 880)
+        } else {
+            (640, 700)
         };
         FigureHeight { wide, narrow }
     }
@@ -48,8 +51,9 @@ impl FigureHeight {
         }
     }
 
-    /// The same in CSS. Canvas removes `container-type`, which the formula needs, and `block-size` too. Then the height for
-    /// a phone remains. In a window below 500 px, as on a phone held sideways, the frame is no higher than the window.
+    /// The CSS that chooses the height by the width. The learning platform Canvas removes `container-type`, which the formula
+    /// needs, and `block-size` too. Then the narrow height remains. In a window below 500 px, as on a phone held sideways, the
+    /// frame is no higher than the window.
     fn style(self) -> String {
         let (FigureHeight { wide, narrow }, from) = (self, Self::WIDE_FROM);
         format!(
@@ -58,14 +62,14 @@ impl FigureHeight {
     }
 }
 
-/// What is around a frame, so that its height can depend on its width. Without a width of its own, it would vanish in a row of
-/// columns.
+/// The style of the `<div>` around a frame, so that the frame's height can depend on its width. Without a width of its own,
+/// the `<div>` would vanish in a row of columns.
 const AROUND: &str = "container-type: inline-size; contain-intrinsic-width: 300px";
 
 /// Keeps Pandoc and Quarto from copying a file into their page, where it would not work.
 const EXTERNAL: &str = "data-external=\"1\"";
 
-/// What to copy. `site` is the address of the page without what stands after `#`; `title` is that of the story.
+/// `site` is the page's URL without its fragment, and `title` is the story's title.
 pub fn shared(address: &Address, site: &str, title: &str, is_exercise: bool) -> ShareTexts {
     let whole = Address {
         view: ViewMode::Page,
@@ -73,34 +77,34 @@ pub fn shared(address: &Address, site: &str, title: &str, is_exercise: bool) -> 
     };
     let figure = Address {
         view: ViewMode::Figure,
-        // Nobody chooses there what to compare with.
+        // An empty list opens the dialog for choosing a second run, which a figure does not have.
         beside: address.beside.clone().filter(|beside| !beside.is_empty()),
         ..address.clone()
     };
     let folder = &site[..site.rfind('/').map_or(0, |slash| slash + 1)];
     let mut attributes = String::new();
-    let mut add = |name: &str, value: &str| {
+    let mut add_attribute = |name: &str, value: &str| {
         attributes += &format!(
             " {name}=\"{}\"",
             escape::markup(value).replace('\n', "&#10;")
         );
     };
     match &address.story {
-        StorySource::Named(name) => add("story", name),
-        StorySource::File(path) => add("src", path),
-        StorySource::Text(text) => add("text", &packed::pack(text)),
+        StorySource::Named(name) => add_attribute("story", name),
+        StorySource::File(path) => add_attribute("src", path),
+        StorySource::Text(text) => add_attribute("text", &packed::pack(text)),
     }
     for (name, value) in &address.playground {
-        add(name, &notation::write(value));
+        add_attribute(name, &notation::write(value));
     }
     let beside = address.beside.as_deref().unwrap_or_default();
     for (name, changes) in [("set", &*address.changes), ("beside", beside)] {
         if !changes.is_empty() {
-            add(name, &listed(changes));
+            add_attribute(name, &changes_attribute(changes));
         }
     }
-    // The rest is the same as in the address.
-    let written = Address {
+    // All other parameters become attributes of the same name.
+    let remaining = Address {
         story: StorySource::default(),
         changes: Vec::new(),
         playground: Vec::new(),
@@ -109,14 +113,14 @@ pub fn shared(address: &Address, site: &str, title: &str, is_exercise: bool) -> 
         made: None,
         ..address.clone()
     };
-    for (name, value) in written.fragment().parts() {
+    for (name, value) in remaining.fragment().parts() {
         // The element encodes its attributes itself.
-        add(name, &decoded(value).unwrap_or_default());
+        add_attribute(name, &decoded(value).unwrap_or_default());
     }
     let (link, figure_url) = (format!("{site}#{whole}"), format!("{site}#{figure}"));
     let title = escape::markup(title);
     // Browsers don't show this. It is what remains on a platform that removes frames and scripts, as Moodle does.
-    let picture = poster(address, site, folder).map_or_else(String::new, |picture| {
+    let picture = poster_url(address, site, folder).map_or_else(String::new, |picture| {
         format!(
             "<img src=\"{}\" alt=\"\" {EXTERNAL}><br>",
             escape::markup(&picture)
@@ -142,21 +146,21 @@ pub fn shared(address: &Address, site: &str, title: &str, is_exercise: bool) -> 
     }
 }
 
-/// The address of a picture that can stand for the figure. The page that is one file has none beside it.
-fn poster(address: &Address, site: &str, folder: &str) -> Option<String> {
-    let is_as_told = address.changes.is_empty() && address.beside.is_none();
-    let has_own = |name: &str| !name.is_empty() && !name.starts_with("puzzle-");
+/// The URL of a static picture that can stand for the figure. `None` for the single-file build of the page, which has none.
+fn poster_url(address: &Address, site: &str, folder: &str) -> Option<String> {
+    let is_unchanged = address.changes.is_empty() && address.beside.is_none();
+    let has_poster = |name: &str| !name.is_empty() && !name.starts_with("puzzle-");
     let name = match &address.story {
-        StorySource::Named(name) if is_as_told && has_own(name) => encoded(name),
-        // That one shows no outcome, so it can't contradict the run.
+        StorySource::Named(name) if is_unchanged && has_poster(name) => encoded(name),
+        // The playground's poster shows no outcome, so it can't contradict the run.
         _ => "playground".to_owned(),
     };
     let is_whole_site = matches!(&site[folder.len()..], "" | "index.html");
     is_whole_site.then(|| format!("{folder}pictures/posters/{name}.svg"))
 }
 
-/// Changes as an attribute has them: with spaces between them, so there is none within one.
-fn listed(changes: &[Patch]) -> String {
+/// Changes as the value of an attribute. They are separated by spaces, so spaces within them are escaped.
+fn changes_attribute(changes: &[Patch]) -> String {
     let changes = changes.iter().map(|(pointer, value)| {
         let value = notation::write(value)
             .replace('%', "%25")

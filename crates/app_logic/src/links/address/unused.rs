@@ -1,4 +1,7 @@
-//! The parts of a URL that are valid, but that its run does not use. Unlike an error, none of them stops the CLI.
+//! Warnings for the playground's URL parameters that are valid, but have no effect. Unlike errors, they don't stop the CLI.
+//!
+//! An *extra* is a preset, a fix or a single setting on top of the playground's mode and sliders. A *round* is the scenario
+//! that the playground generates.
 
 use std::cell::LazyCell;
 
@@ -12,15 +15,14 @@ use serde_json::Value as Json;
 use text::address::refusal;
 use text::language::in_english;
 
-use super::playground::{
-    MODES, fixes_that_fit, items, patches, read_fix, write_action, write_extra,
-};
+use super::parameters::{MODES, items};
+use super::playground::{allowed_fixes_message, patches, read_fix, write_action, write_extra};
 use super::selection::is_in_menu;
-use super::{Address, Patch, notation, written_change};
+use super::{Address, Patch, format_change, notation};
 use crate::knobs::setting_name;
 use crate::store::RunPicture;
 
-/// A warning for each parameter that leaves no trace in the playground.
+/// Warnings for the parameters `choices` and `moves`, if the playground ignores them.
 pub(super) fn parameters(
     address: &Address,
     round: &Scenario,
@@ -39,10 +41,9 @@ pub(super) fn parameters(
         warnings.push(refusal("choices", choice, &why));
     }
     let shows_modes = selection.offers(&Control::Mode) || address.picture == RunPicture::AllModes;
-    if let Some(choices) = address
-        .choices
-        .as_ref()
-        .filter(|_| selection.modes.is_some() && !shows_modes)
+    if let Some(choices) = &address.choices
+        && selection.modes.is_some()
+        && !shows_modes
     {
         warnings.push(refusal(
             "choices",
@@ -56,20 +57,20 @@ pub(super) fn parameters(
 }
 
 /// A warning for each preset, fix, setting and action of an address that is not in force. The page shows their labels instead.
-/// `value` is its playground, and `run` is simulated to its end.
-pub fn inactive_parts(address: &Address, value: &Playground, run: &dyn Run) -> Vec<String> {
-    let round = value.round();
+/// `playground` is what the address describes, and `run` is simulated to its end.
+pub fn inactive_parts(address: &Address, playground: &Playground, run: &dyn Run) -> Vec<String> {
+    let round = playground.round();
     [
-        inactive_extras(value, &round),
-        overwritten(address, value, &round),
-        inactive_actions(value, &round, run),
+        inactive_extras(playground, &round),
+        overwritten_changes(address, playground, &round),
+        inactive_actions(playground, &round, run),
     ]
     .concat()
 }
 
-fn inactive_extras(value: &Playground, round: &Round) -> Vec<String> {
+fn inactive_extras(playground: &Playground, round: &Round) -> Vec<String> {
     // The labels of fixes take many runs.
-    let labels = LazyCell::new(|| in_english(|| value.labels(setting_name)));
+    let labels = LazyCell::new(|| in_english(|| playground.labels(setting_name)));
     let mut warnings = Vec::new();
     for (index, status) in round.extra_statuses.iter().enumerate() {
         let why = match status {
@@ -78,36 +79,36 @@ fn inactive_extras(value: &Playground, round: &Round) -> Vec<String> {
             ExtraStatus::Adapted => {
                 format!(
                     "partly used: {}",
-                    overridden(&value.extras[index], &round.scenario)
+                    describe_overrides(&playground.extras[index], &round.scenario)
                 )
             }
-            ExtraStatus::Off if matches!(value.extras[index].source, ExtraSource::Fix(_)) => {
-                let mut without = value.clone();
+            ExtraStatus::Off if matches!(playground.extras[index].source, ExtraSource::Fix(_)) => {
+                let mut without = playground.clone();
                 without.extras.remove(index);
-                format!("not used: {}", fixes_that_fit(&without))
+                format!("not used: {}", allowed_fixes_message(&without))
             }
             _ => format!("not used ({})", labels[index].remark),
         };
-        let (name, item) = write_extra(&value.extras[index]);
+        let (name, item) = write_extra(&playground.extras[index]);
         warnings.push(refusal(name, &notation::write(&item), &why));
     }
     warnings
 }
 
-/// The settings of a preset that the mode and the sliders have replaced.
-fn overridden(preset: &Extra, round: &Scenario) -> String {
-    let is_rule = |pointer: &str| {
+/// Lists the settings of a preset that the mode and the sliders have replaced.
+fn describe_overrides(preset: &Extra, round: &Scenario) -> String {
+    let is_quorum_setting = |pointer: &str| {
         pointer.starts_with("/protocol/ack") || ["/protocol/w", "/protocol/r"].contains(&pointer)
     };
-    let replaced = preset.changes.iter().filter_map(|(pointer, own)| {
+    let replaced = preset.changes.iter().filter_map(|(pointer, preset_value)| {
         let used = round
             .document
             .pointer(pointer)
-            .filter(|used| is_rule(pointer) && *used != own)?;
+            .filter(|used| is_quorum_setting(pointer) && *used != preset_value)?;
         Some(format!(
             "{pointer} is {}, not {}",
             notation::write(used),
-            notation::write(own)
+            notation::write(preset_value)
         ))
     });
     format!(
@@ -116,25 +117,26 @@ fn overridden(preset: &Extra, round: &Scenario) -> String {
     )
 }
 
-/// Each `fix`, `with` and `set` that would be in force, but whose changes later ones all overwrite.
-fn overwritten(address: &Address, value: &Playground, round: &Round) -> Vec<String> {
-    let given = |name, read: fn(&Json) -> Option<Vec<Patch>>| {
+/// A warning for each `fix`, `with` and `set` that would be in force, but whose changes are all overwritten by later ones.
+fn overwritten_changes(address: &Address, playground: &Playground, round: &Round) -> Vec<String> {
+    let occurrences = |name, read: fn(&Json) -> Option<Vec<Patch>>| {
         items(address, name)
             .filter_map(move |item| Some((name, notation::write(item), read(item)?)))
     };
     let of_fix = |item: &Json| Some(Extra::of_fix(&read_fix(item)?).changes);
-    let set = |change: &Patch| ("set", written_change(change), vec![change.clone()]);
-    let mut all = Vec::from_iter(given("fix", of_fix).chain(given("with", patches)));
-    for (extra, status) in value.extras.iter().zip(&round.extra_statuses) {
+    let set = |change: &Patch| ("set", format_change(change), vec![change.clone()]);
+    let mut all = Vec::from_iter(occurrences("fix", of_fix).chain(occurrences("with", patches)));
+    for (extra, status) in playground.extras.iter().zip(&round.extra_statuses) {
         all.retain(|(.., changes)| *changes != extra.changes || *status == ExtraStatus::Whole);
     }
     all.extend(address.changes.iter().map(set));
-    let holds = |(pointer, value): &Patch| round.scenario.document.pointer(pointer) == Some(value);
+    let is_in_force =
+        |(pointer, json): &Patch| round.scenario.document.pointer(pointer) == Some(json);
     let mut warnings = Vec::new();
     for (index, (name, item, changes)) in all.iter().enumerate() {
         let is_overwritten = |change: &Patch| {
             let mut later = all[index + 1..].iter().flat_map(|(.., changes)| changes);
-            !holds(change) && later.any(|other| other.0 == change.0 && holds(other))
+            !is_in_force(change) && later.any(|other| other.0 == change.0 && is_in_force(other))
         };
         if !changes.is_empty() && changes.iter().all(is_overwritten) {
             let why = "not used, because a later fix, with or set overwrites it";
@@ -144,11 +146,11 @@ fn overwritten(address: &Address, value: &Playground, round: &Round) -> Vec<Stri
     warnings
 }
 
-fn inactive_actions(value: &Playground, round: &Round, run: &dyn Run) -> Vec<String> {
+fn inactive_actions(playground: &Playground, round: &Round, run: &dyn Run) -> Vec<String> {
     let mut warnings = Vec::new();
     // The round does not say which actions it has left out, so they are added one by one.
-    let (mut so_far, mut left_out) = (value.without_actions(), 0);
-    for action in &value.actions {
+    let (mut so_far, mut left_out) = (playground.without_actions(), 0);
+    for action in &playground.actions {
         so_far.actions.push(action.clone());
         let rejection = (left_out < round.left_out.len())
             .then(|| so_far.round().left_out.into_iter().nth(left_out))
@@ -156,19 +158,23 @@ fn inactive_actions(value: &Playground, round: &Round, run: &dyn Run) -> Vec<Str
         left_out += usize::from(rejection.is_some());
         let why = match rejection {
             Some(why) => Some(format!("not possible here ({})", why.message)),
-            None => missed_moment(value, action, run).map(str::to_owned),
+            None => missed_moment(playground, action, run).map(str::to_owned),
         };
-        let item = notation::write(&write_action(value, action));
+        let item = notation::write(&write_action(playground, action));
         warnings.extend(why.map(|why| refusal("do", &item, &why)));
     }
     warnings
 }
 
 /// Why an action does not happen at the moment that it names.
-fn missed_moment(value: &Playground, action: &TimedAction, run: &dyn Run) -> Option<&'static str> {
+fn missed_moment(
+    playground: &Playground,
+    action: &TimedAction,
+    run: &dyn Run,
+) -> Option<&'static str> {
     let trigger = action.when?;
-    let at_us = match value.activity() {
-        Activity::Live if trigger.begun && trigger.op == value.main_write() => {
+    let at_us = match playground.activity() {
+        Activity::Live if trigger.begun && trigger.op == playground.main_write() => {
             Some(trigger.wait_us)
         }
         Activity::Live => {

@@ -1,18 +1,18 @@
-//! What the page does with an address: which page or run it opens, and whether that plays.
+//! The router: decides which page or run a URL fragment opens, and whether that run plays at once.
 
 use text::address::{Fragment, PLAYGROUND, Page, SHARED_PARTS, SitePlace, refusal};
 
 use super::address::{Address, Opened, StorySource, normalize, open, repetitions};
 use super::history;
 
-/// The story that an address means if it has parts, but no name.
-const UNNAMED: &str = "double-transfer";
-/// The story in which the place “Compare” runs its designs.
+/// The story for a URL that has parameters, but names no story.
+const DEFAULT_STORY: &str = "double-transfer";
+/// The story in which the page Compare runs its designs.
 const COMPARED_STORY: &str = "everyone-reads-and-writes";
-/// The value of `often` that asks for four real systems.
+/// The value of the parameter `often` that fills the page Compare with four real systems.
 pub const REAL_SYSTEMS: &str = "designs";
 
-/// What an address asks the page to do.
+/// The result of routing a URL.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Visit {
     /// What the browser's address should say from now on.
@@ -35,14 +35,14 @@ pub enum VisitTarget {
 }
 
 impl Visit {
-    /// The visit to an address.
-    pub fn of(asked: &Fragment) -> Self {
-        // The gallery's cards have this part. It does not stay, so a link that the visitor passes on waits for Play.
-        let has_play = asked.own_parts().eq([("play", "")]);
+    /// Routes a URL fragment.
+    pub fn of(requested: &Fragment) -> Self {
+        // The gallery's cards link with `?play`. That is removed, so a link that the user passes on waits for Play.
+        let has_play = requested.own_parts().eq([("play", "")]);
         let mut fragment = if has_play {
-            asked.with("play", "")
+            requested.with("play", "")
         } else {
-            asked.clone()
+            requested.clone()
         };
         if fragment.place() == SitePlace::Compare {
             fragment = fragment.named(COMPARED_STORY);
@@ -51,7 +51,10 @@ impl Visit {
             }
         }
         let (target, problems) = match fragment.page() {
-            Some(page) => (VisitTarget::Page(page), problems_of_page(page, &fragment)),
+            Some(page) => (
+                VisitTarget::Page(page),
+                page_parameter_errors(page, &fragment),
+            ),
             None => {
                 let (run, problems) = run_of(&fragment);
                 (VisitTarget::Run(Box::new(run)), problems)
@@ -65,7 +68,7 @@ impl Visit {
         }
     }
 
-    /// The address of its run, unless it opens a page.
+    /// The address of the run. `None` if a page opens instead.
     pub fn address(&self) -> Option<Address> {
         match &self.target {
             VisitTarget::Page(_) => None,
@@ -73,7 +76,7 @@ impl Visit {
         }
     }
 
-    /// Whether the address brings a story of its own, and that can't be read.
+    /// Whether the URL has a parameter `story` or `src` that can't be read.
     pub fn has_lost_story(&self) -> bool {
         matches!(&self.target, VisitTarget::Run(run) if has_lost_story(&self.fragment, run))
     }
@@ -88,7 +91,10 @@ pub fn open_playground(url: &str) -> Result<(Address, Opened), String> {
     let query = site.split_once('?').unwrap_or_default().1;
     let visit = Visit::of(&normalize(query, &Fragment::of_hash(hash)).1);
     let playground = StorySource::Named(PLAYGROUND.to_owned());
-    let Some(address) = visit.address().filter(|it| it.story == playground) else {
+    let Some(address) = visit
+        .address()
+        .filter(|address| address.story == playground)
+    else {
         return Err("only a URL of the playground is allowed, as #playground?mode=sync. For a story, give its name or its file".to_owned());
     };
     if let Some(problem) = visit.problems.into_iter().next() {
@@ -98,7 +104,7 @@ pub fn open_playground(url: &str) -> Result<(Address, Opened), String> {
     Ok((address, opened))
 }
 
-/// Whether an address asks for the playground as it begins, and has no mistake to report.
+/// Whether a URL asks for the playground in its initial state, and has no mistake to report.
 pub fn is_opening(fragment: &Fragment) -> bool {
     fragment.place() == SitePlace::Playground
         && !fragment.has_own_parts()
@@ -112,7 +118,7 @@ fn has_lost_story(fragment: &Fragment, run: &Address) -> bool {
         && matches!(run.story, StorySource::Named(_))
 }
 
-/// The run of an address, and an error for each parameter that was skipped.
+/// Parses the address of a run, and fills in the default story. Also returns an error for each parameter that was skipped.
 pub fn run_of(fragment: &Fragment) -> (Address, Vec<String>) {
     let (mut run, problems) = Address::read_valid_parts(fragment);
     if has_lost_story(fragment, &run) {
@@ -122,7 +128,7 @@ pub fn run_of(fragment: &Fragment) -> (Address, Vec<String>) {
         let name = if fragment.is_empty() {
             PLAYGROUND
         } else {
-            UNNAMED
+            DEFAULT_STORY
         };
         run.story = StorySource::Named(name.to_owned());
     }
@@ -130,10 +136,10 @@ pub fn run_of(fragment: &Fragment) -> (Address, Vec<String>) {
 }
 
 /// An error for each parameter that a page would otherwise ignore.
-fn problems_of_page(page: Page, fragment: &Fragment) -> Vec<String> {
+fn page_parameter_errors(page: Page, fragment: &Fragment) -> Vec<String> {
     let (_, mut problems) = fragment.shared();
     problems.extend(repetitions(fragment));
-    let own: &[&str] = match page {
+    let known_parameters: &[&str] = match page {
         Page::Limits => &[],
         Page::History => &history::PARTS,
         Page::Glossary => &["q", "view"],
@@ -142,9 +148,11 @@ fn problems_of_page(page: Page, fragment: &Fragment) -> Vec<String> {
     };
     let allowed = format!(
         "this page has only these parts: {}",
-        [own, &SHARED_PARTS].concat().join(", ")
+        [known_parameters, &SHARED_PARTS].concat().join(", ")
     );
-    let unknown = fragment.own_parts().filter(|(name, _)| !own.contains(name));
+    let unknown = fragment
+        .own_parts()
+        .filter(|(name, _)| !known_parameters.contains(name));
     problems.extend(unknown.map(|(name, value)| refusal(name, value, &allowed)));
     problems
 }

@@ -1,4 +1,4 @@
-//! Delays that mean something else in another kind of replication.
+//! Adapts a scenario's delays when it changes between a protocol with leaders and the leaderless one.
 //!
 //! With leaders, `replication_lag_ms` says how far a replica is behind. Without a leader, the same field is the delay of
 //! a message that a write waits for. So neither value can stand for the other.
@@ -9,10 +9,10 @@ use replication::scenario::{PEER_MS, ProtocolKind, Scenario};
 use serde_json::{Map, Value as Json, json};
 use text::tr;
 
-use super::fields_of;
+use super::object_mut;
 
 /// The settings that describe replication lag.
-pub(crate) const LAG: [&str; 5] = [
+pub(crate) const LAG_POINTERS: [&str; 5] = [
     "/network/replication_lag_ms",
     "/network/lag_split",
     "/network/lag_spikes",
@@ -20,8 +20,8 @@ pub(crate) const LAG: [&str; 5] = [
     "/network/jitter",
 ];
 
-/// Delays and timeouts of one kind of replication. A real system's settings have some of them, and those stay.
-const OF_KIND: [&str; 7] = [
+/// Delays and timeouts that belong to one protocol. A preset (a real system's settings) sets some of them, and those stay.
+const PROTOCOL_DELAY_POINTERS: [&str; 7] = [
     "/protocol/heartbeat_ms",
     "/protocol/failure_timeout_ms",
     "/protocol/resend_ms",
@@ -31,7 +31,7 @@ const OF_KIND: [&str; 7] = [
     "/protocol/legs",
 ];
 
-/// How much such a delay varies at most. Lag can vary much more.
+/// The most jitter that is kept when the lag becomes a message delay. Lag can vary much more than that.
 const JITTER_MAX: f64 = 10.0;
 
 /// Whether replicas lag behind a leader.
@@ -39,13 +39,13 @@ fn has_lag(kind: ProtocolKind) -> bool {
     kind != ProtocolKind::Leaderless
 }
 
-/// Gives the new kind delays of its own, if the old ones mean something else there.
-pub(super) fn fit(document: &mut Json, old: ProtocolKind, new: ProtocolKind) {
+/// Replaces the delays that mean something else under the new protocol.
+pub(super) fn adapt_delays(document: &mut Json, old: ProtocolKind, new: ProtocolKind) {
     if has_lag(old) == has_lag(new) {
         return;
     }
-    let network = part_of(document, "network");
-    let names = LAG.map(|pointer| pointer.trim_start_matches("/network/"));
+    let network = section_mut(document, "network");
+    let names = LAG_POINTERS.map(|pointer| pointer.trim_start_matches("/network/"));
     for name in names.into_iter().filter(|name| *name != "jitter") {
         network.remove(name);
     }
@@ -60,83 +60,95 @@ pub(super) fn fit(document: &mut Json, old: ProtocolKind, new: ProtocolKind) {
         }
     }
     // Without a leader, clients only choose who coordinates. That says nothing about where they read if there is one.
-    let reads = part_of(document, "reads");
+    let reads = section_mut(document, "reads");
     if has_lag(new) {
-        drop(reads.remove("policy"))
+        reads.remove("policy");
     } else {
-        drop(reads.insert("policy".to_owned(), "nearest".into()))
+        reads.insert("policy".to_owned(), "nearest".into());
     }
     if let Some(Json::Array(script)) = document.get_mut("script") {
-        fit_script(script, old, new);
+        remove_lag_changes(script, old, new);
     }
 }
 
-/// Removes changes of the lag from a script, if the new kind has none or another one.
-pub(super) fn fit_script(script: &mut Vec<Json>, old: ProtocolKind, new: ProtocolKind) {
+/// Removes changes of the lag from a script, if the lag means something else under the new protocol.
+pub(super) fn remove_lag_changes(script: &mut Vec<Json>, old: ProtocolKind, new: ProtocolKind) {
     if has_lag(old) == has_lag(new) {
         return;
     }
     script.retain_mut(|entry| match entry.get_mut("set") {
         Some(Json::Object(set)) => {
-            set.retain(|pointer, _| !LAG.contains(&pointer.as_str()));
+            set.retain(|pointer, _| !LAG_POINTERS.contains(&pointer.as_str()));
             !set.is_empty()
         }
         _ => true,
     });
 }
 
-/// The scenario with the delays of an earlier one, as far as they mean the same in both. So a visitor who tries another
-/// kind and comes back finds them again. If no system has said where reads go, that comes back too.
-pub(crate) fn with_delays_of(earlier: &Scenario, made: Scenario) -> Scenario {
-    let (old, new) = (earlier.structure.kind, made.structure.kind);
+/// Returns `target` with the delays of an `earlier` scenario, as far as they mean the same in both. So a user who tries another
+/// protocol and comes back finds them again. The read policy comes back too, unless `target` sets one.
+pub(crate) fn with_delays_of(earlier: &Scenario, target: Scenario) -> Scenario {
+    let (old, new) = (earlier.structure.kind, target.structure.kind);
     if has_lag(old) != has_lag(new) {
-        return made;
+        return target;
     }
-    let own = OF_KIND
+    let unset_delays = PROTOCOL_DELAY_POINTERS
         .iter()
-        .filter(|pointer| old == new && made.document.pointer(pointer).is_none());
+        .filter(|pointer| old == new && target.document.pointer(pointer).is_none());
     let policy = "/reads/policy";
-    let open = made.document.pointer(policy).is_none().then_some(&policy);
-    let with = |pointers: &mut dyn Iterator<Item = &&str>| {
-        let mut document = made.document.clone();
+    let unset_policy = target.document.pointer(policy).is_none().then_some(&policy);
+    let with_copied = |pointers: &mut dyn Iterator<Item = &&str>| {
+        let mut document = target.document.clone();
         for pointer in pointers {
-            let (part, name) = pointer[1..].split_once('/')?;
-            let part = part_of(&mut document, part);
+            let (section, name) = pointer[1..].split_once('/')?;
+            let section = section_mut(&mut document, section);
             match earlier.document.pointer(pointer) {
-                Some(value) => drop(part.insert(name.to_owned(), value.clone())),
-                None => drop(part.remove(name)),
+                Some(value) => drop(section.insert(name.to_owned(), value.clone())),
+                None => drop(section.remove(name)),
             }
         }
         Scenario::from_document(document).ok()
     };
-    // Some kinds can't read as the earlier one did.
-    with(&mut LAG.iter().chain(own.clone()).chain(open))
-        .or_else(|| with(&mut LAG.iter().chain(own)))
-        .unwrap_or(made)
+    // The new protocol may not allow the earlier read policy.
+    with_copied(
+        &mut LAG_POINTERS
+            .iter()
+            .chain(unset_delays.clone())
+            .chain(unset_policy),
+    )
+    .or_else(|| with_copied(&mut LAG_POINTERS.iter().chain(unset_delays)))
+    .unwrap_or(target)
 }
 
-/// A part of a scenario that the document may leave out.
-fn part_of<'a>(document: &'a mut Json, name: &str) -> &'a mut Map<String, Json> {
-    fields_of(fields_of(document).entry(name).or_insert_with(|| json!({})))
+/// A top-level object of the document, which is created if it is missing.
+fn section_mut<'a>(document: &'a mut Json, name: &str) -> &'a mut Map<String, Json> {
+    object_mut(
+        object_mut(document)
+            .entry(name)
+            .or_insert_with(|| json!({})),
+    )
 }
 
-/// A sentence about the delays that did not come along into another kind of replication, if there are any.
-pub(crate) fn delays_words(old: &Scenario, new: &Scenario) -> Option<String> {
-    let kinds = [old, new].map(|scenario| has_lag(scenario.structure.kind));
+/// A sentence that says that the lag was not carried over to the new protocol, if it was not.
+pub(crate) fn changed_delays_notice(old: &Scenario, new: &Scenario) -> Option<String> {
+    let had_lag = has_lag(old.structure.kind);
+    if had_lag == has_lag(new.structure.kind) {
+        return None;
+    }
     let network = &new.settings.network;
-    let written = |delay: &Delay| match delay {
+    let describe = |delay: &Delay| match delay {
         Delay::LogNormal { median_ms, .. } => duration((median_ms * 1000.0) as u64),
         _ => tr!(context: "a duration that is not one number", "another time").to_owned(),
     };
-    match kinds {
-        [true, false] => Some(tr!(
+    Some(if had_lag {
+        tr!(
             "The replication lag did not come along, because nothing here lags behind a leader: a write takes {time} to another copy.",
-            time = written(&network.w)
-        )),
-        [false, true] => Some(tr!(
+            time = describe(&network.w)
+        )
+    } else {
+        tr!(
             "The settings before had no replication lag. Here it is {time}.",
-            time = written(&network.replication)
-        )),
-        _ => None,
-    }
+            time = describe(&network.replication)
+        )
+    })
 }

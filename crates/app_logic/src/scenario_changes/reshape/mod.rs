@@ -1,57 +1,57 @@
-//! Gives a scenario another shape: another kind of replication, or another number of copies, nodes or regions.
+//! Changes a scenario's structure: its protocol, or its number of copies, nodes or regions.
 //!
-//! Anything that no longer fits is reduced or left out, so that the result can be run.
+//! The functions work on the scenario's JSON document. Whatever no longer fits is reduced or left out, so the result is valid.
 
 mod delays;
 mod replicas;
 mod script;
 mod transplant;
 
-pub(crate) use delays::LAG;
-
 use replication::scenario::{ProtocolKind, Scenario, limits};
 use serde_json::{Map, Value as Json, json};
 use text::msg;
 
-pub(crate) use delays::{delays_words, with_delays_of};
+pub(crate) use delays::{LAG_POINTERS, changed_delays_notice, with_delays_of};
 pub(crate) use replicas::with_replicas_of;
 pub(crate) use script::with_script_of;
-pub(crate) use transplant::{SYSTEM, has_distances, transplanted};
+pub(crate) use transplant::{SYSTEM_FIELDS, has_distances, transplanted};
 
-/// Another shape for a scenario.
+/// A change of a scenario's structure.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Reshape {
-    /// Another kind of replication, with the same number of replicas.
+    /// Another protocol, with the same number of replicas.
     Kind(ProtocolKind),
-    /// One leader: a chain, or no chain.
+    /// A single leader, with or without chain replication.
     Chain(bool),
-    /// This many copies.
+    /// The new number of copies.
     Copies(u64),
     /// Leaderless: this many nodes in addition to those that hold a key.
     Spare(u64),
     /// Leaderless: a sloppy quorum, and spare nodes that can stand in for others.
     StandIns,
-    /// This many regions, with this many nodes spread over them.
+    /// The new number of regions, and the total number of nodes to spread over them.
     Regions(u64, u64),
 }
 
 impl Reshape {
-    /// The document of a scenario in this shape.
-    pub fn of(self, scenario: &Scenario) -> Json {
+    /// The scenario's document after this change.
+    pub fn apply_to(self, scenario: &Scenario) -> Json {
         match self {
             Reshape::Kind(kind) if kind == scenario.structure.kind => scenario.document.clone(),
-            Reshape::Kind(kind) => of_kind(scenario, kind),
-            Reshape::Chain(is_chain) => of_protocol(scenario, ProtocolKind::SingleLeader, is_chain),
-            Reshape::Copies(copies) => of_size(scenario, copies),
-            Reshape::Spare(spare) => of_spare(scenario, spare),
+            Reshape::Kind(kind) => with_protocol(scenario, kind),
+            Reshape::Chain(is_chain) => {
+                with_protocol_or_chain(scenario, ProtocolKind::SingleLeader, is_chain)
+            }
+            Reshape::Copies(copies) => with_copies(scenario, copies),
+            Reshape::Spare(spare) => with_spare_nodes(scenario, spare),
             Reshape::StandIns => {
-                let mut document = of_spare(scenario, 2);
+                let mut document = with_spare_nodes(scenario, 2);
                 document["protocol"]["quorum"] = "sloppy".into();
                 document
             }
             Reshape::Regions(count, nodes) => {
-                let mut document = of_regions(scenario, count, nodes);
-                keep_routes(&mut document, &[]);
+                let mut document = with_regions(scenario, count, nodes);
+                retain_routes(&mut document, &[]);
                 document
             }
         }
@@ -68,22 +68,22 @@ pub(crate) const REGIONS: [&str; 6] = [
     msg!(context: "story", "frankfurt"),
 ];
 
-/// Another kind of replication, with the same number of replicas.
-pub(crate) fn of_kind(scenario: &Scenario, kind: ProtocolKind) -> Json {
-    of_protocol(scenario, kind, false)
+/// The document with another protocol, and the same number of replicas.
+pub(crate) fn with_protocol(scenario: &Scenario, kind: ProtocolKind) -> Json {
+    with_protocol_or_chain(scenario, kind, false)
 }
 
-fn of_protocol(scenario: &Scenario, kind: ProtocolKind, is_chain: bool) -> Json {
+fn with_protocol_or_chain(scenario: &Scenario, kind: ProtocolKind, is_chain: bool) -> Json {
     let structure = &scenario.structure;
     let mut nodes = structure.nodes;
     let mut document = scenario.document.clone();
     if kind == ProtocolKind::MultiLeader && structure.regions < 2 {
         let regions = if nodes > 2 { 3 } else { 2 };
         nodes = nodes.max(regions);
-        document = of_regions(scenario, regions.into(), nodes.into());
+        document = with_regions(scenario, regions.into(), nodes.into());
     }
     let majority = nodes / 2 + 1;
-    let old = std::mem::take(&mut document["protocol"]);
+    let old_protocol = std::mem::take(&mut document["protocol"]);
     document["protocol"] = match kind {
         _ if is_chain => json!({ "kind": "single_leader", "nodes": nodes, "chain": true }),
         ProtocolKind::SingleLeader => {
@@ -94,63 +94,33 @@ fn of_protocol(scenario: &Scenario, kind: ProtocolKind, is_chain: bool) -> Json 
             json!({ "kind": "leaderless", "nodes": nodes, "copies": nodes, "w": majority, "r": majority, "coordinator": "proxy" })
         }
     };
-    // The disk stays the same, and so does what replicas with leaders do. When a system flushes is its own choice.
-    let of_leaders: &[&str] = if [structure.kind, kind].contains(&ProtocolKind::Leaderless) {
+    // The disk's speed is kept, and so are the timings that both protocols with leaders have. When to flush is each system's choice.
+    let leader_settings: &[&str] = if [structure.kind, kind].contains(&ProtocolKind::Leaderless) {
         &[]
     } else {
         &["apply_ms", "resend_ms"]
     };
-    for name in ["disk_ms", "disk_jitter"].iter().chain(of_leaders) {
-        if let Some(value) = old.get(name) {
+    for name in ["disk_ms", "disk_jitter"].iter().chain(leader_settings) {
+        if let Some(value) = old_protocol.get(name) {
             document["protocol"][*name] = value.clone();
         }
     }
     // Only with many leaders may a replica have the name of its region.
-    let is_region = |name: &String| scenario.names.nodes.contains(name);
-    if let Some(names) = old
-        .get("names")
-        .filter(|_| !scenario.names.regions.iter().any(is_region))
+    let is_replica_name = |name: &String| scenario.names.nodes.contains(name);
+    if let Some(names) = old_protocol.get("names")
+        && !scenario.names.regions.iter().any(is_replica_name)
     {
         document["protocol"]["names"] = names.clone();
     }
-    keep_routes(&mut document, &[]);
-    delays::fit(&mut document, structure.kind, kind);
-    // A chain has as little of what is special about one leader as the other kinds.
-    let one = kind == ProtocolKind::SingleLeader && !is_chain;
-    let fields = fields_of(&mut document);
+    retain_routes(&mut document, &[]);
+    delays::adapt_delays(&mut document, structure.kind, kind);
+    let fields = object_mut(&mut document);
     if kind != ProtocolKind::MultiLeader {
         fields.remove("writes");
     }
     if let Some(reads) = fields.get_mut("reads").and_then(Json::as_object_mut) {
-        // Other kinds have no leases.
+        // Other protocols have no leases.
         reads.remove("leader");
-        let policy = reads
-            .get("policy")
-            .and_then(Json::as_str)
-            .unwrap_or_default();
-        if !one && POLICIES_OF_ONE_LOG.contains(&policy) {
-            reads.insert("policy".to_owned(), "leader".into());
-        }
-    }
-    if let Some(backups) = fields
-        .get_mut("backups")
-        .and_then(Json::as_object_mut)
-        .filter(|_| !one)
-    {
-        backups.remove("point_in_time");
-    }
-    if let Some(limits) = fields
-        .get_mut("limits")
-        .and_then(Json::as_object_mut)
-        .filter(|_| !one)
-    {
-        cut(limits, "operations", limits::OPERATIONS_OF_VECTORS);
-    }
-    if let Some(Json::Array(clients)) = fields.get_mut("clients").filter(|_| !one) {
-        clients
-            .iter_mut()
-            .map(fields_of)
-            .for_each(without_one_leader);
     }
     let copies = if kind == ProtocolKind::Leaderless {
         nodes
@@ -158,109 +128,141 @@ fn of_protocol(scenario: &Scenario, kind: ProtocolKind, is_chain: bool) -> Json 
         0
     };
     for_each_request(&mut document, |request| {
-        fit_quorum(request, copies.into());
-        if !one {
-            without_one_leader(request);
-        }
+        limit_quorums(request, copies.into());
+    });
+    if kind != ProtocolKind::SingleLeader || is_chain {
+        remove_single_leader_features(&mut document);
+    }
+    document
+}
+
+/// Removes or replaces everything that only the single-leader protocol supports. A chain does not support it either.
+fn remove_single_leader_features(document: &mut Json) {
+    if let Some(policy) = document
+        .get_mut("reads")
+        .and_then(|reads| reads.get_mut("policy"))
+    {
+        replace_single_leader_policy(policy);
+    }
+    if let Some(Json::Object(backups)) = document.get_mut("backups") {
+        backups.remove("point_in_time");
+    }
+    if let Some(Json::Object(limits)) = document.get_mut("limits") {
+        limit_field(limits, "operations", limits::OPERATIONS_OF_VECTORS);
+    }
+    if let Some(Json::Array(clients)) = document.get_mut("clients") {
+        clients
+            .iter_mut()
+            .map(object_mut)
+            .for_each(remove_single_leader_fields);
+    }
+    for_each_request(document, |request| {
+        remove_single_leader_fields(request);
         // Only a single leader evaluates functions. Elsewhere the name of the function is written as a text.
-        if let Some(written) = request
-            .get_mut("write")
-            .and_then(Json::as_object_mut)
-            .filter(|_| !one)
-        {
-            for (_, value) in written {
+        if let Some(Json::Object(writes)) = request.get_mut("write") {
+            for (_, value) in writes {
                 if let Some(call) = value.get("call").cloned() {
                     *value = call;
                 }
             }
         }
     });
-    document
 }
 
-const POLICIES_OF_ONE_LOG: [&str; 3] = ["leader_after_write", "session_token", "lag_budget"];
-
-/// Takes from a client or a request what only a single leader can have.
-fn without_one_leader(fields: &mut Map<String, Json>) {
-    fields.remove("pool");
-    if let Some(Json::Object(after)) = fields.get_mut("after") {
-        after.remove("token");
-    }
-    if let Some(policy) = fields.get_mut("read_policy")
-        && POLICIES_OF_ONE_LOG.iter().any(|name| policy == name)
-    {
+fn replace_single_leader_policy(policy: &mut Json) {
+    if matches!(
+        policy.as_str(),
+        Some("leader_after_write" | "session_token" | "lag_budget")
+    ) {
         *policy = "leader".into();
     }
 }
 
-/// Another number of copies.
-fn of_size(scenario: &Scenario, copies: u64) -> Json {
+/// Removes from a client or a request what only the single-leader protocol supports.
+fn remove_single_leader_fields(fields: &mut Map<String, Json>) {
+    fields.remove("pool");
+    if let Some(Json::Object(after)) = fields.get_mut("after") {
+        after.remove("token");
+    }
+    if let Some(policy) = fields.get_mut("read_policy") {
+        replace_single_leader_policy(policy);
+    }
+}
+
+/// The document with another number of copies.
+fn with_copies(scenario: &Scenario, copies: u64) -> Json {
     let structure = &scenario.structure;
     let leaderless = structure.kind == ProtocolKind::Leaderless;
     // A new copy goes to a replica that holds none. With a sloppy quorum, the number of spare replicas stays the same.
     let spare = u64::from(structure.nodes - structure.copies);
-    let more = copies.saturating_sub(structure.copies.into());
-    let rest = if scenario.settings.sloppy {
+    let added_copies = copies.saturating_sub(structure.copies.into());
+    let new_spare = if scenario.settings.sloppy {
         spare
     } else {
-        spare.saturating_sub(more)
+        spare.saturating_sub(added_copies)
     };
-    let nodes = (copies + rest).min(*limits::NODES.end());
+    let nodes = (copies + new_spare).min(*limits::NODES.end());
     let mut document = match structure.regions {
         1 => scenario.document.clone(),
-        regions => of_regions(scenario, u64::from(regions).min(nodes), nodes),
+        regions => with_regions(scenario, u64::from(regions).min(nodes), nodes),
     };
-    keep_routes(&mut document, with_all_keys(scenario, copies, nodes));
-    let protocol = fields_of(&mut document["protocol"]);
+    retain_routes(
+        &mut document,
+        replicas_with_all_keys(scenario, copies, nodes),
+    );
+    let protocol = object_mut(&mut document["protocol"]);
     protocol.insert("nodes".to_owned(), nodes.into());
     if leaderless {
         protocol.insert("copies".to_owned(), copies.into());
-        cut(protocol, "w", copies);
-        cut(protocol, "r", copies);
+        limit_field(protocol, "w", copies);
+        limit_field(protocol, "r", copies);
         if nodes == copies {
             protocol.remove("quorum");
         }
-        for_each_request(&mut document, |request| fit_quorum(request, copies));
+        for_each_request(&mut document, |request| limit_quorums(request, copies));
         return document;
     }
     let followers = copies.saturating_sub(1).max(1);
-    let is_left = |name: &Json| {
+    let is_kept = |name: &Json| {
         let names = &scenario.names.nodes;
-        let number = names.iter().position(|other| name == other);
-        number.is_some_and(|number| (number as u64) < copies)
+        let index = names.iter().position(|other| name == other);
+        index.is_some_and(|index| (index as u64) < copies)
     };
     for list in ["upgraded", "not_applying"] {
         if let Some(Json::Array(replicas)) = protocol.get_mut(list) {
-            replicas.retain(is_left);
+            replicas.retain(is_kept);
         }
     }
     if let Some(ack) = protocol.get_mut("ack").and_then(Json::as_object_mut) {
         let mut standbys = followers;
         if let Some(Json::Array(list)) = ack.get_mut("of") {
-            list.retain(is_left);
+            list.retain(is_kept);
             standbys = list.len() as u64;
         }
         if standbys == 0 {
             ack.remove("of");
             standbys = followers;
         }
-        cut(ack, "k", followers);
-        cut(ack, "first", standbys);
-        cut(ack, "any", standbys);
+        limit_field(ack, "k", followers);
+        limit_field(ack, "first", standbys);
+        limit_field(ack, "any", standbys);
     }
     document
 }
 
 /// Leaderless: this many nodes in addition to those that hold a key.
-fn of_spare(scenario: &Scenario, spare: u64) -> Json {
+fn with_spare_nodes(scenario: &Scenario, spare: u64) -> Json {
     let copies = u64::from(scenario.structure.copies);
     let nodes = (copies + spare).min(*limits::NODES.end());
     let mut document = match scenario.structure.regions {
         1 => scenario.document.clone(),
-        regions => of_regions(scenario, u64::from(regions).min(nodes), nodes),
+        regions => with_regions(scenario, u64::from(regions).min(nodes), nodes),
     };
-    keep_routes(&mut document, with_all_keys(scenario, copies, nodes));
-    let protocol = fields_of(&mut document["protocol"]);
+    retain_routes(
+        &mut document,
+        replicas_with_all_keys(scenario, copies, nodes),
+    );
+    let protocol = object_mut(&mut document["protocol"]);
     protocol.insert("nodes".to_owned(), nodes.into());
     protocol.insert("copies".to_owned(), copies.into());
     if spare == 0 {
@@ -269,62 +271,62 @@ fn of_spare(scenario: &Scenario, spare: u64) -> Json {
     document
 }
 
-/// This many regions, with the nodes and the clients spread over them. A scenario with one region does not name it.
-pub(crate) fn of_regions(scenario: &Scenario, count: u64, nodes: u64) -> Json {
+/// The document with `count` regions, over which the nodes and the clients are spread. A single region gets no name.
+pub(crate) fn with_regions(scenario: &Scenario, count: u64, nodes: u64) -> Json {
     let old = &scenario.names.regions;
-    let fresh = REGIONS
+    let unused_names = REGIONS
         .iter()
         .map(|name| (*name).to_owned())
         .filter(|name| !old.contains(name));
     let names: Vec<String> = old
         .iter()
         .cloned()
-        .chain(fresh)
+        .chain(unused_names)
         .take(count as usize)
         .collect();
     let mut document = scenario.document.clone();
-    spread(&mut document, &names, nodes);
+    spread_over_regions(&mut document, &names, nodes);
     document
 }
 
 /// Spreads the nodes and the clients over these regions, and removes what refers to others.
-fn spread(document: &mut Json, names: &[String], nodes: u64) {
+fn spread_over_regions(document: &mut Json, names: &[String], nodes: u64) {
     let count = names.len();
-    let has = |name: &Json| {
+    let is_region = |name: &Json| {
         name.as_str()
             .is_some_and(|name| names.iter().any(|other| other == name))
     };
-    let fields = fields_of(document);
+    let fields = object_mut(document);
     if count < 2 {
         fields.remove("regions");
     } else {
-        let share = |(number, name): (usize, &String)| {
-            let more = usize::from(number < nodes as usize % count);
-            json!({ "name": name, "nodes": nodes as usize / count + more })
+        let region_json = |(index, name): (usize, &String)| {
+            let extra = usize::from(index < nodes as usize % count);
+            json!({ "name": name, "nodes": nodes as usize / count + extra })
         };
-        let regions: Vec<Json> = names.iter().enumerate().map(share).collect();
+        let regions: Vec<Json> = names.iter().enumerate().map(region_json).collect();
         fields.insert("regions".to_owned(), regions.into());
     }
-    for (number, client) in fields
+    for (index, client) in fields
         .get_mut("clients")
         .and_then(Json::as_array_mut)
         .into_iter()
         .flatten()
         .enumerate()
     {
-        let client = fields_of(client);
+        let client = object_mut(client);
         if count < 2 {
             client.remove("region");
-        } else if !client.get("region").is_some_and(has) {
-            client.insert("region".to_owned(), names[number % count].clone().into());
+        } else if !client.get("region").is_some_and(is_region) {
+            client.insert("region".to_owned(), names[index % count].clone().into());
         }
     }
-    let protocol = fields_of(fields.entry("protocol").or_insert_with(|| json!({})));
+    let protocol = object_mut(fields.entry("protocol").or_insert_with(|| json!({})));
     match protocol.get("kind").and_then(Json::as_str) {
         Some("multi_leader") => protocol.remove("nodes"),
         _ => protocol.insert("nodes".to_owned(), nodes.into()),
     };
-    if !protocol.get("manager_region").is_some_and(has) || count < 2 {
+    if !protocol.get("manager_region").is_some_and(is_region) || count < 2 {
         protocol.remove("manager_region");
     }
     let distances = fields
@@ -333,19 +335,19 @@ fn spread(document: &mut Json, names: &[String], nodes: u64) {
     if let Some(Json::Array(distances)) = distances {
         distances.retain(|pair| {
             let between = pair.get("between").and_then(Json::as_array);
-            count > 1 && between.is_some_and(|between| between.iter().all(has))
+            count > 1 && between.is_some_and(|between| between.iter().all(is_region))
         });
     }
     let homes = fields
         .get_mut("writes")
         .and_then(|writes| writes.get_mut("homes"));
     if let Some(Json::Object(homes)) = homes {
-        homes.retain(|_, region| has(region));
+        homes.retain(|_, region| is_region(region));
     }
 }
 
-/// The names of the replicas that hold every key, if there are so many copies and nodes.
-fn with_all_keys(scenario: &Scenario, copies: u64, nodes: u64) -> &[String] {
+/// The names of the existing replicas that hold every key, with this many copies and nodes.
+fn replicas_with_all_keys(scenario: &Scenario, copies: u64, nodes: u64) -> &[String] {
     let structure = &scenario.structure;
     // Each further key begins one replica later.
     let first = if copies < nodes {
@@ -353,16 +355,16 @@ fn with_all_keys(scenario: &Scenario, copies: u64, nodes: u64) -> &[String] {
     } else {
         0
     };
-    let left = usize::from(structure.nodes).min(copies as usize);
-    scenario.names.nodes.get(first..left).unwrap_or_default()
+    let end = usize::from(structure.nodes).min(copies as usize);
+    scenario.names.nodes.get(first..end).unwrap_or_default()
 }
 
-/// Takes all other replicas than these out of each `ask` and `via`.
-fn keep_routes(document: &mut Json, names: &[String]) {
-    let is_left = |name: &Json| names.iter().any(|left| name == left);
+/// Removes all replicas except these from each request's `ask` and `via`.
+fn retain_routes(document: &mut Json, names: &[String]) {
+    let is_kept = |name: &Json| names.iter().any(|kept| name == kept);
     for_each_request(document, |request| {
         if let Some(Json::Array(asked)) = request.get_mut("ask") {
-            asked.retain(is_left);
+            asked.retain(is_kept);
         }
         if request
             .get("ask")
@@ -371,53 +373,53 @@ fn keep_routes(document: &mut Json, names: &[String]) {
         {
             request.remove("ask");
         }
-        if !request.get("via").is_none_or(is_left) {
+        if !request.get("via").is_none_or(is_kept) {
             request.remove("via");
         }
     });
 }
 
 /// Limits the quorums of requests to the number of copies. With 0 copies, requests can't have quorums at all.
-fn fit_quorum(request: &mut Map<String, Json>, copies: u64) {
+fn limit_quorums(request: &mut Map<String, Json>, copies: u64) {
     for name in ["w", "r"] {
         match copies {
             0 => drop(request.remove(name)),
-            copies => cut(request, name, copies),
+            copies => limit_field(request, name, copies),
         }
     }
 }
 
-/// Calls `look` for each step of each client, and for each entry of the script.
-fn for_each_request(document: &mut Json, mut look: impl FnMut(&mut Map<String, Json>)) {
-    let mut look_at = |list: Option<&mut Json>| {
+/// Calls `visit` for each step of each client, and for each entry of the script.
+fn for_each_request(document: &mut Json, mut visit: impl FnMut(&mut Map<String, Json>)) {
+    let mut visit_all = |list: Option<&mut Json>| {
         let entries = list.and_then(Json::as_array_mut).into_iter().flatten();
-        entries.filter_map(Json::as_object_mut).for_each(&mut look);
+        entries.filter_map(Json::as_object_mut).for_each(&mut visit);
     };
-    look_at(document.get_mut("script"));
+    visit_all(document.get_mut("script"));
     for client in document
         .get_mut("clients")
         .and_then(Json::as_array_mut)
         .into_iter()
         .flatten()
     {
-        look_at(client.get_mut("does"));
+        visit_all(client.get_mut("does"));
     }
 }
 
 /// The fields of a value that is an object in every valid scenario.
-fn fields_of(object: &mut Json) -> &mut Map<String, Json> {
+fn object_mut(object: &mut Json) -> &mut Map<String, Json> {
     object
         .as_object_mut()
         .expect("a scenario that was read has an object here")
 }
 
-fn cut(fields: &mut Map<String, Json>, name: &str, most: u64) {
+fn limit_field(fields: &mut Map<String, Json>, name: &str, max: u64) {
     if fields
         .get(name)
         .and_then(Json::as_u64)
-        .is_some_and(|value| value > most)
+        .is_some_and(|value| value > max)
     {
-        fields.insert(name.to_owned(), most.into());
+        fields.insert(name.to_owned(), max.into());
     }
 }
 
@@ -434,7 +436,7 @@ mod tests {
             ("/clients/1/read_policy", json!("session_token")),
             ("/clients/0/pool", json!({})),
         ]);
-        let other = of_kind(&job.expect("valid"), ProtocolKind::MultiLeader);
+        let other = with_protocol(&job.expect("valid"), ProtocolKind::MultiLeader);
         let other = Scenario::from_document(other).expect("valid");
         assert_eq!(other.handovers().len(), 1);
         assert_eq!(other.document["clients"][1]["read_policy"], "leader");
@@ -448,7 +450,8 @@ mod tests {
             "clients": [{ "name": "Bob", "does": [{ "read": ["x"], "ask": ["Lima", "Pune"], "via": "Pune" }] }],
         }));
         let figure = figure.expect("valid");
-        let shaped = |shape: Reshape| Scenario::from_document(shape.of(&figure)).expect("valid");
+        let shaped =
+            |shape: Reshape| Scenario::from_document(shape.apply_to(&figure)).expect("valid");
         for shape in KINDS
             .map(Reshape::Kind)
             .into_iter()
@@ -489,7 +492,7 @@ mod tests {
     fn every_shipped_scenario_can_have_every_kind_over_as_many_replicas() {
         for (file, scenario) in shipped::all_bare() {
             for kind in KINDS {
-                let Some(made) = read(&file, of_kind(&scenario, kind)) else {
+                let Some(made) = read(&file, with_protocol(&scenario, kind)) else {
                     continue;
                 };
                 assert_eq!(made.structure.kind, kind, "{file}");
@@ -505,7 +508,8 @@ mod tests {
                 continue;
             }
             for copies in 2..=12 {
-                let made = read(&file, of_size(&scenario, copies)).expect("the kind is the same");
+                let made =
+                    read(&file, with_copies(&scenario, copies)).expect("the kind is the same");
                 assert_eq!(u64::from(made.structure.copies), copies, "{file}");
             }
         }
@@ -514,7 +518,8 @@ mod tests {
     #[test]
     fn a_new_copy_goes_to_a_replica_that_holds_none() {
         let scenario = shipped::one("exercise-copies");
-        let made = read("exercise-copies", of_size(&scenario, 2)).expect("the kind is the same");
+        let made =
+            read("exercise-copies", with_copies(&scenario, 2)).expect("the kind is the same");
         assert_eq!((made.structure.nodes, made.structure.copies), (2, 2));
     }
 
@@ -527,7 +532,7 @@ mod tests {
             };
             for regions in least..=6 {
                 let nodes = u64::from(scenario.structure.nodes).max(regions);
-                let document = of_regions(&scenario, regions, nodes);
+                let document = with_regions(&scenario, regions, nodes);
                 let made = read(&file, document).expect("the kind is the same");
                 assert_eq!(u64::from(made.structure.regions), regions, "{file}");
                 assert_eq!(u64::from(made.structure.nodes), nodes, "{file}");
@@ -539,7 +544,7 @@ mod tests {
     fn without_spare_nodes_nobody_can_stand_in() {
         let scenario = shipped::one("hinted-handoff");
         assert!(scenario.settings.sloppy);
-        let made = Scenario::from_document(of_spare(&scenario, 0)).unwrap();
+        let made = Scenario::from_document(with_spare_nodes(&scenario, 0)).unwrap();
         assert_eq!(made.structure.nodes, made.structure.copies);
         assert!(!made.settings.sloppy);
     }
@@ -556,8 +561,8 @@ mod tests {
             largest
         };
         assert_eq!(largest(&mut scenario.document.clone()), Some(3));
-        assert_eq!(largest(&mut of_size(&scenario, 2)), Some(2));
-        let one_leader = of_kind(&scenario, ProtocolKind::SingleLeader);
+        assert_eq!(largest(&mut with_copies(&scenario, 2)), Some(2));
+        let one_leader = with_protocol(&scenario, ProtocolKind::SingleLeader);
         assert_eq!(largest(&mut one_leader.clone()), None);
     }
 }

@@ -1,36 +1,36 @@
-//! Adapts the script of a scenario to its new shape.
+//! Carries a scenario's script (its timed faults and requests) over to a version with another protocol or other replicas.
 
 use replication::scenario::{ProtocolKind, Scenario, rename_replicas};
 use serde_json::{Value as Json, json};
 
-use super::delays::fit_script;
+use super::delays::remove_lag_changes;
 
-/// Copies the script of `scenario` to `bare`, which is the same scenario in another shape and has no script yet. Each
-/// entry applies to the replica in the same place. Entries that do not fit are left out.
-pub(crate) fn with_script_of(scenario: &Scenario, bare: Scenario) -> Scenario {
-    let (old, new) = (&scenario.names.nodes, bare.names.nodes.clone());
-    let both = scenario.structure.nodes.min(bare.structure.nodes);
-    let mut names: Vec<(&str, &str)> = old
+/// Copies the script of `source` to `target`, which has no script yet. Each entry then applies to the replica with the same index.
+/// Entries that do not fit are left out.
+pub(crate) fn with_script_of(source: &Scenario, target: Scenario) -> Scenario {
+    let (old_names, new_names) = (&source.names.nodes, target.names.nodes.clone());
+    let common_count = source.structure.nodes.min(target.structure.nodes);
+    let mut renames: Vec<(&str, &str)> = old_names
         .iter()
         .map(String::as_str)
-        .zip(new.iter().map(String::as_str))
-        .take(both.into())
+        .zip(new_names.iter().map(String::as_str))
+        .take(common_count.into())
         .collect();
-    if bare.structure.kind != ProtocolKind::SingleLeader {
-        names.push(("leader", &new[0]));
+    if target.structure.kind != ProtocolKind::SingleLeader {
+        renames.push(("leader", &new_names[0]));
     }
-    let script = scenario.document["script"].as_array();
+    let script = source.document["script"].as_array();
     let mut script = script.cloned().unwrap_or_default();
-    fit_script(&mut script, scenario.structure.kind, bare.structure.kind);
+    remove_lag_changes(&mut script, source.structure.kind, target.structure.kind);
     let mut kept: Vec<Json> = Vec::new();
-    let mut made = bare;
+    let mut result = target;
     for mut entry in script {
-        rename_replicas(&mut entry, &names);
+        rename_replicas(&mut entry, &renames);
         kept.push(entry);
-        match made.with("/script", json!(kept)) {
-            Ok(longer) => made = longer,
+        match result.with("/script", json!(kept)) {
+            Ok(longer) => result = longer,
             Err(_) => drop(kept.pop()),
         }
     }
-    made
+    result
 }

@@ -1,17 +1,19 @@
-//! Moves a system into the surroundings of another scenario: its network, its regions, its clients and its script.
+//! Combines two scenarios: the *system* (replication settings) of one, and the *environment* of the other, which is its network,
+//! regions, clients and script.
 
 use replication::scenario::{Intervention, ProtocolKind, Scenario};
 use serde_json::{Value as Json, json};
 use text::{msg, tr};
 
 use super::{
-    fields_of, fit_quorum, for_each_request, keep_routes, of_protocol, spread, with_script_of,
+    for_each_request, limit_quorums, object_mut, retain_routes, spread_over_regions,
+    with_protocol_or_chain, with_script_of,
 };
 
-/// The parts of a scenario that make its system. All others belong to its surroundings.
-pub(crate) const SYSTEM: [&str; 4] = ["protocol", "reads", "writes", "backups"];
+/// The top-level fields of a scenario that describe its system. All others describe its environment.
+pub(crate) const SYSTEM_FIELDS: [&str; 4] = ["protocol", "reads", "writes", "backups"];
 
-/// Names for regions that are no distance apart. Each of many leaders needs a region, even if all stand in one place.
+/// Names for regions that are no distance apart. Multi-leader needs a region for each leader, even if all are in one place.
 const SITES: [&str; 6] = [
     msg!(context: "story", "Site 1"),
     msg!(context: "story", "Site 2"),
@@ -27,7 +29,7 @@ pub(crate) fn has_distances(scenario: &Scenario) -> bool {
     distances_us.iter().any(|distance_us| *distance_us > 0)
 }
 
-/// The system of `design` in the surroundings of `host`.
+/// The system of `design` in the environment of `host`.
 ///
 /// # Errors
 /// If the clients or the script of `host` need something that the system lacks.
@@ -36,27 +38,27 @@ pub(crate) fn transplanted(design: &Scenario, host: &Scenario) -> Result<Scenari
     let mut document = if (kind, design.is_chain()) == (host.structure.kind, host.is_chain()) {
         host.document.clone()
     } else {
-        of_protocol(host, kind, design.is_chain())
+        with_protocol_or_chain(host, kind, design.is_chain())
     };
-    let fields = fields_of(&mut document);
-    for part in SYSTEM {
-        match design.document.get(part) {
-            Some(own) => drop(fields.insert(part.to_owned(), own.clone())),
-            None => drop(fields.remove(part)),
+    let fields = object_mut(&mut document);
+    for field in SYSTEM_FIELDS {
+        match design.document.get(field) {
+            Some(value) => drop(fields.insert(field.to_owned(), value.clone())),
+            None => drop(fields.remove(field)),
         }
     }
     if !host.script.is_empty() {
         fields.insert("script".to_owned(), json!([]));
     }
     place_in_regions(&mut document, design, host);
-    keep_routes(&mut document, &design.names.nodes);
+    retain_routes(&mut document, &design.names.nodes);
     if kind == ProtocolKind::Leaderless {
         for_each_request(&mut document, |request| {
-            fit_quorum(request, structure.copies.into());
+            limit_quorums(request, structure.copies.into());
         });
     }
-    let bare = Scenario::from_document(document).map_err(|error| error.to_string())?;
-    let moved = with_script_of(host, bare);
+    let unscripted = Scenario::from_document(document).map_err(|error| error.to_string())?;
+    let moved = with_script_of(host, unscripted);
     if event_count(&moved) < event_count(host) {
         return Err(tr!("This design does not fit the events of this story.").to_owned());
     }
@@ -75,7 +77,7 @@ fn place_in_regions(document: &mut Json, design: &Scenario, host: &Scenario) {
     } else {
         Vec::new()
     };
-    spread(
+    spread_over_regions(
         document,
         &regions,
         u64::from(nodes).max(regions.len() as u64),
@@ -99,7 +101,7 @@ fn place_in_regions(document: &mut Json, design: &Scenario, host: &Scenario) {
     }
 }
 
-/// The faults and requests of a script. A change of the lag is not one: some systems have no lag.
+/// The number of faults and requests in a script. Changes of settings don't count, because some systems have no lag to change.
 fn event_count(scenario: &Scenario) -> usize {
     let entries = scenario.script.iter();
     entries

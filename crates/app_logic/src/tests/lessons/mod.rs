@@ -207,12 +207,12 @@ fn turns_of(knobs: Vec<Knob>) -> Vec<(String, String, KnobChange)> {
 
 pub(super) fn changed(scenario: &Scenario, change: &KnobChange) -> Arc<Scenario> {
     let changed = match change {
-        KnobChange::Set(changes) | KnobChange::Renew(changes) => scenario.with_all(
+        KnobChange::Set(changes) | KnobChange::SetAndRestart(changes) => scenario.with_all(
             changes
                 .iter()
                 .map(|(at, value)| (at.as_str(), value.clone())),
         ),
-        KnobChange::Reshape(shape) => Scenario::from_document(shape.of(scenario)),
+        KnobChange::Reshape(shape) => Scenario::from_document(shape.apply_to(scenario)),
     };
     Arc::new(changed.expect("the scenario accepts what a knob offers"))
 }

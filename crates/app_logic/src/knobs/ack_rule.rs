@@ -1,18 +1,22 @@
-//! One leader: when the client hears “done”.
+//! Knobs (controls of the settings panel) for a single leader's acknowledgement rule: whom a write waits for before the client
+//! hears “done”.
 
 use replication::primitives::ids::Place;
 use replication::scenario::{Ack, fields};
 use serde_json::{Map, Value as Json};
-use text::language::name as shown;
+use text::language::name as translated_name;
 use text::{msg, tr};
 
-use super::parts::{
-    Board, Choice, ChoiceOptions, Knob, KnobChange, Slider, counted, ms, scaled, why,
+use super::context::Board;
+use super::knob::{
+    Choice, ChoiceOptions, Knob, KnobChange, Slider, count_slider, explanation, format_ms,
+    scale_slider,
 };
 
 /// When semi-sync falls back to async, in milliseconds, if the scenario does not say it. It is short enough to be seen.
-const TIMEOUT_MS: u64 = 1_000;
+const DEFAULT_TIMEOUT_MS: u64 = 1_000;
 
+/// The modes of the rule, each as its value, label and description. The descriptions come from `narration` instead.
 const MODES: ChoiceOptions = &[
     ("async", msg!(context: "option of a setting", "Async"), ""),
     (
@@ -38,7 +42,8 @@ const MODES: ChoiceOptions = &[
     ),
 ];
 
-const WHEN: ChoiceOptions = &[
+/// How far a follower has processed a write when it acknowledges it.
+const ACK_STAGES: ChoiceOptions = &[
     (
         "received",
         msg!(context: "option of a setting", "Received"),
@@ -56,7 +61,8 @@ const WHEN: ChoiceOptions = &[
     ),
 ];
 
-const UNCLEAN: ChoiceOptions = &[
+/// Whether a replica outside the in-sync set may become the leader: Kafka's unclean leader election.
+const NEXT_LEADERS: ChoiceOptions = &[
     (
         "members",
         msg!(context: "option of a setting", "Only a member"),
@@ -71,7 +77,7 @@ const UNCLEAN: ChoiceOptions = &[
     ),
 ];
 
-const WHICH: ChoiceOptions = &[
+const STANDBY_METHODS: ChoiceOptions = &[
     (
         "first",
         msg!(context: "option of a setting", "The first"),
@@ -86,71 +92,72 @@ const WHICH: ChoiceOptions = &[
     ),
 ];
 
+/// The stops of the timeout sliders.
 const TIMEOUTS_MS: &[u64] = &[
     20, 50, 100, 200, 300, 500, 750, 1000, 1500, 2000, 3000, 5000, 10_000, 20_000,
 ];
 
-pub fn knobs(board: &Board) -> Knob {
-    let rule = board.settings.ack;
-    // The other fields of the rule stay, so that the visitor can go back to the mode that uses them.
-    let written = match board.at(&fields::ACK) {
-        Json::Object(written) => written,
+pub fn choice(ctx: &Board) -> Knob {
+    let rule = ctx.settings.ack;
+    // The other fields of the rule stay, so that the user can go back to the mode that uses them.
+    let rule_json = match ctx.value(&fields::ACK) {
+        Json::Object(rule_json) => rule_json,
         _ => Map::new(),
     };
-    let changes = MODES.iter().map(|(mode, ..)| in_mode(&written, mode));
+    let changes = MODES.iter().map(|(mode, ..)| with_mode(&rule_json, mode));
     Knob::Choice(Choice {
         id: "done",
-        legend: tr!("Rule for “done”"),
+        label: tr!("Rule for “done”"),
         options: MODES,
         changes: changes.collect(),
-        chosen: name(rule).to_owned(),
-        means: Some(narration::ack_words(rule, board.structure())),
-        is_told: board.is_told(&fields::ACK_MODE),
-        more: more(board, rule, &written),
+        chosen: mode_name(rule).to_owned(),
+        description: Some(narration::ack_words(rule, ctx.structure())),
+        is_featured: ctx.features(&fields::ACK_MODE),
+        children: mode_knobs(ctx, rule, &rule_json),
         ..Choice::default()
     })
 }
 
-/// The rule in another mode.
-fn in_mode(written: &Map<String, Json>, mode: &str) -> KnobChange {
-    let mut ack = written.clone();
+/// The change that switches the rule to another mode.
+fn with_mode(rule_json: &Map<String, Json>, mode: &str) -> KnobChange {
+    let mut ack = rule_json.clone();
     ack.insert("mode".to_owned(), mode.into());
     if (mode == "semi_sync" || mode == "in_sync") && !ack.contains_key("timeout_ms") {
-        ack.insert("timeout_ms".to_owned(), TIMEOUT_MS.into());
+        ack.insert("timeout_ms".to_owned(), DEFAULT_TIMEOUT_MS.into());
     }
     // A quorum counts copies on disk, so it can't count received writes.
     if mode == "quorum" && ack.get("when").is_some_and(|when| when == "received") {
         ack.remove("when");
     }
-    turn(ack)
+    set_rule(ack)
 }
 
 /// The knobs that only the chosen mode has.
-fn more(board: &Board, rule: Ack, written: &Map<String, Json>) -> Vec<Knob> {
-    let with = |field: &str, value: Json| {
-        let mut ack = written.clone();
+fn mode_knobs(ctx: &Board, rule: Ack, rule_json: &Map<String, Json>) -> Vec<Knob> {
+    let set_field = |field: &str, value: Json| {
+        let mut ack = rule_json.clone();
         ack.insert(field.to_owned(), value);
-        turn(ack)
+        set_rule(ack)
     };
-    let count = |id: &str, name: &str, field: &str, value: u8, last: u32| {
-        let change = |n: u32| with(field, n.into());
+    let count_knob = |id: &str, name: &str, field: &str, value: u8, max: u32| {
+        let change = |n: u32| set_field(field, n.into());
         Knob::Slider(Slider {
-            is_told: board.is_story_about(&[&format!("/protocol/ack/{field}")]),
-            ..counted(id, name, (1, last), value.into(), change)
+            is_featured: ctx.features_any(&[&format!("/protocol/ack/{field}")]),
+            ..count_slider(id, name, (1, max), value.into(), change)
         })
     };
     let mut knobs = match rule {
         Ack::SemiSync { k, timeout_us } => {
-            let followers = u32::from(board.structure().nodes.saturating_sub(1)).max(1);
-            let change = |timeout_ms: u64| with("timeout_ms", timeout_ms.into());
-            let note = if board.at(&fields::ACK_EACH_WRITE) == true {
+            let followers = u32::from(ctx.structure().nodes.saturating_sub(1)).max(1);
+            let change = |timeout_ms: u64| set_field("timeout_ms", timeout_ms.into());
+            let note = if ctx.value(&fields::ACK_EACH_WRITE) == true {
                 tr!("Then the leader alone is enough for that write.")
             } else {
                 tr!("Then the leader alone is enough, until they have caught up.")
             };
             let (id, name) = ("semi-sync-timeout", tr!("Give up after"));
             vec![
-                count(
+                count_knob(
                     "semi-sync-k",
                     tr!("Followers to wait for"),
                     "k",
@@ -159,8 +166,8 @@ fn more(board: &Board, rule: Ack, written: &Map<String, Json>) -> Vec<Knob> {
                 ),
                 Knob::Slider(Slider {
                     note: Some(note.to_owned()),
-                    is_told: board.is_told(&fields::ACK_TIMEOUT_MS),
-                    ..scaled(id, name, TIMEOUTS_MS, timeout_us / 1000, ms, change)
+                    is_featured: ctx.features(&fields::ACK_TIMEOUT_MS),
+                    ..scale_slider(id, name, TIMEOUTS_MS, timeout_us / 1000, format_ms, change)
                 }),
             ]
         }
@@ -169,23 +176,23 @@ fn more(board: &Board, rule: Ack, written: &Map<String, Json>) -> Vec<Knob> {
             first,
             list,
         } => {
-            let which = |(which, ..): &(&str, _, _)| {
-                let mut ack = written.clone();
+            let set_method = |(method, ..): &(&str, _, _)| {
+                let mut ack = rule_json.clone();
                 ack.remove("first");
                 ack.remove("any");
-                ack.insert((*which).to_owned(), n.into());
-                turn(ack)
+                ack.insert((*method).to_owned(), n.into());
+                set_rule(ack)
             };
             let field = if first { "first" } else { "any" };
-            let names = &board.scenario.names;
+            let names = &ctx.scenario.names;
             let listed = list.iter().map(|node| {
-                let region = board.structure().region_of(Place::Node(node));
-                match board.structure().regions {
+                let region = ctx.structure().region_of(Place::Node(node));
+                match ctx.structure().regions {
                     1 => names.node(node).to_owned(),
                     _ => {
                         let (replica, region) = (
                             names.node(node),
-                            shown(&names.regions[usize::from(region.0)]),
+                            translated_name(&names.regions[usize::from(region.0)]),
                         );
                         tr!(context: "a replica and its region", "{replica} in {region}")
                     }
@@ -195,20 +202,20 @@ fn more(board: &Board, rule: Ack, written: &Map<String, Json>) -> Vec<Knob> {
             vec![
                 Knob::Choice(Choice {
                     id: "standbys",
-                    legend: tr!("Which standbys"),
-                    options: WHICH,
-                    changes: WHICH.iter().map(which).collect(),
+                    label: tr!("Which standbys"),
+                    options: STANDBY_METHODS,
+                    changes: STANDBY_METHODS.iter().map(set_method).collect(),
                     chosen: field.to_owned(),
                     ..Choice::default()
                 }),
-                count(
+                count_knob(
                     "standbys-n",
                     tr!("Standbys to wait for"),
                     field,
                     n,
                     listed.len() as u32,
                 ),
-                why(tr!(
+                explanation(tr!(
                     "The list: {standbys}.",
                     standbys = narration::quantity::listed(&listed)
                 )),
@@ -219,12 +226,12 @@ fn more(board: &Board, rule: Ack, written: &Map<String, Json>) -> Vec<Knob> {
             timeout_us,
             unclean,
         } => {
-            let change = |timeout_ms: u64| with("timeout_ms", timeout_ms.into());
+            let change = |timeout_ms: u64| set_field("timeout_ms", timeout_ms.into());
             let note = tr!("A silent replica leaves the set sooner: after the failure timeout.");
             let (id, name) = ("in-sync-timeout", tr!("A member may be late by"));
-            let nodes = board.structure().nodes.into();
+            let nodes = ctx.structure().nodes.into();
             vec![
-                count(
+                count_knob(
                     "in-sync-min",
                     tr!("Members needed for a write"),
                     "min",
@@ -233,57 +240,62 @@ fn more(board: &Board, rule: Ack, written: &Map<String, Json>) -> Vec<Knob> {
                 ),
                 Knob::Slider(Slider {
                     note: Some(note.to_owned()),
-                    is_told: board.is_told(&fields::ACK_TIMEOUT_MS),
-                    ..scaled(id, name, TIMEOUTS_MS, timeout_us / 1000, ms, change)
+                    is_featured: ctx.features(&fields::ACK_TIMEOUT_MS),
+                    ..scale_slider(id, name, TIMEOUTS_MS, timeout_us / 1000, format_ms, change)
                 }),
                 Knob::Choice(Choice {
                     id: "unclean",
-                    legend: tr!("Who may lead next"),
-                    options: UNCLEAN,
-                    changes: vec![with("unclean", false.into()), with("unclean", true.into())],
+                    label: tr!("Who may lead next"),
+                    options: NEXT_LEADERS,
+                    changes: vec![
+                        set_field("unclean", false.into()),
+                        set_field("unclean", true.into()),
+                    ],
                     chosen: if unclean { "anybody" } else { "members" }.to_owned(),
-                    is_told: board.is_told(&fields::ACK_UNCLEAN),
+                    is_featured: ctx.features(&fields::ACK_UNCLEAN),
                     ..Choice::default()
                 }),
             ]
         }
         _ => Vec::new(),
     };
-    knobs.extend(board.knobs(&[
+    knobs.extend(ctx.declared_knobs(&[
         &fields::ACK_EACH_WRITE,
         &fields::ACK_HIGH_WATERMARK,
         &fields::ACK_LEADER_ALONE,
     ]));
     if rule != Ack::Async {
         let options = match rule {
-            Ack::Quorum => &WHEN[1..],
-            _ => WHEN,
+            Ack::Quorum => &ACK_STAGES[1..],
+            _ => ACK_STAGES,
         };
-        let chosen = board.chosen(&fields::ACK_WHEN);
+        let chosen = ctx.chosen_name(&fields::ACK_WHEN);
         let changes = options
             .iter()
-            .map(|(when, ..)| with("when", (*when).into()));
+            .map(|(when, ..)| set_field("when", (*when).into()));
         knobs.push(Knob::Choice(Choice {
             id: "ack-when",
-            legend: tr!("A follower’s answer means"),
+            label: tr!("A follower’s answer means"),
             options,
             changes: changes.collect(),
             chosen: chosen.to_owned(),
-            means: Some(narration::ack_when_words(board.settings.ack_when).to_owned()),
-            is_told: board.is_told(&fields::ACK_WHEN),
+            description: Some(narration::ack_when_words(ctx.settings.ack_when).to_owned()),
+            is_featured: ctx.features(&fields::ACK_WHEN),
             ..Choice::default()
         }));
     }
     knobs
 }
 
-fn turn(mut ack: Map<String, Json>) -> KnobChange {
+/// The change that replaces the whole rule.
+fn set_rule(mut ack: Map<String, Json>) -> KnobChange {
     // A scenario may leave out the rule.
     ack.entry("mode").or_insert_with(|| "async".into());
-    KnobChange::of(&fields::ACK, ack)
+    KnobChange::for_field(&fields::ACK, ack)
 }
 
-pub(super) fn name(ack: Ack) -> &'static str {
+/// The name of a rule's mode in a scenario file.
+pub(super) fn mode_name(ack: Ack) -> &'static str {
     match ack {
         Ack::Async => "async",
         Ack::SemiSync { .. } => "semi_sync",

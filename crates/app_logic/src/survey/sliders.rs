@@ -1,4 +1,4 @@
-//! The sliders that change the world of all designs.
+//! The sliders above the table of the page Compare. They change the lag and the write rate of all designs (rows) at once.
 
 use std::sync::Arc;
 
@@ -28,10 +28,10 @@ pub enum WorldDial {
 }
 
 impl WorldDial {
-    /// All of them, in the order of the page.
+    /// All sliders, in the order of the page.
     pub const ALL: [WorldDial; 2] = [WorldDial::Lag, WorldDial::Writes];
 
-    /// What the page calls it.
+    /// The slider's label.
     pub fn name(self) -> &'static str {
         match self {
             WorldDial::Lag => tr!("Lag"),
@@ -39,7 +39,7 @@ impl WorldDial {
         }
     }
 
-    /// Why no design has it, if none has.
+    /// The explanation to show if the slider applies to no design.
     pub fn why_not(self) -> &'static str {
         match self {
             WorldDial::Lag => tr!("Lag applies only to designs with a leader"),
@@ -47,7 +47,7 @@ impl WorldDial {
         }
     }
 
-    /// The number of its last stop.
+    /// The index of the last stop.
     pub fn last_stop(self) -> usize {
         self.stops().len() - 1
     }
@@ -59,8 +59,8 @@ impl WorldDial {
         }
     }
 
-    /// Its value in a design, if the design has one.
-    fn of(self, design: &Scenario) -> Option<f64> {
+    /// The slider's value in a design, if the design has one.
+    fn value_in(self, design: &Scenario) -> Option<f64> {
         match self {
             WorldDial::Lag => match design.settings.network.replication {
                 Delay::LogNormal { median_ms: ms, .. } | Delay::Constant { ms } => {
@@ -76,55 +76,62 @@ impl WorldDial {
     }
 
     /// The design with this value. `None` if the design has no such value, or has this one already.
-    fn set(self, design: &Scenario, value: f64) -> Option<Arc<Scenario>> {
-        let old = self.of(design).filter(|old| *old != value)?;
+    fn with_value(self, design: &Scenario, value: f64) -> Option<Arc<Scenario>> {
+        let old = self.value_in(design).filter(|old| *old != value)?;
         let changes = match self {
             WorldDial::Lag => vec![("/network/replication_lag_ms".to_owned(), value)],
             // Each client keeps its share of the writes.
             WorldDial::Writes => {
-                let even = 1.0 / random_writes(design).count() as f64;
+                let even_share = 1.0 / random_writes(design).count() as f64;
                 let rates = random_writes(design).map(|(client, per_s)| {
-                    let share = if old > 0.0 { per_s / old } else { even };
+                    let share = if old > 0.0 { per_s / old } else { even_share };
                     let pointer = format!("/clients/{client}/random/writes_per_s");
                     (pointer, share * value)
                 });
                 rates.collect()
             }
         };
-        let changes = changes.iter().map(|(at, to)| (at.as_str(), number(*to)));
+        let changes = changes
+            .iter()
+            .map(|(pointer, value)| (pointer.as_str(), json_number(*value)));
         design.with_all(changes).ok().map(Arc::new)
     }
 }
 
 impl Lab {
-    /// The stop at which a slider stands, and its value in words. `None` if no design has such a value.
-    pub fn dial(&self, dial: WorldDial) -> Option<(usize, String)> {
-        let value = self.in_turn().find_map(|line| dial.of(&line.settings))?;
-        let written = match dial {
+    /// The index of a slider's current stop, and its value as text. `None` if no design has such a value.
+    pub fn dial(&self, slider: WorldDial) -> Option<(usize, String)> {
+        let value = self
+            .rows_from_current()
+            .find_map(|row| slider.value_in(&row.settings))?;
+        let label = match slider {
             WorldDial::Lag => duration((value * 1000.0).round() as u64),
             WorldDial::Writes => decimal((value * 10.0).round() as u64, 10),
         };
         // The rates of the clients are rounded, so their sum may be a little above its stop.
         let below = |stop: &u32| f64::from(*stop) < value - 0.05;
-        let stop = dial.stops().partition_point(below).min(dial.last_stop());
-        Some((stop, written))
+        let stop = slider
+            .stops()
+            .partition_point(below)
+            .min(slider.last_stop());
+        Some((stop, label))
     }
 
-    /// Moves a slider to one of its stops. The lines that this changes start again.
-    pub fn turn(&mut self, dial: WorldDial, stop: usize) {
-        let value = dial.stops()[stop.min(dial.last_stop())].into();
-        let turned = self
-            .in_turn()
-            .find_map(|line| dial.set(&line.settings, value));
-        if let Some(turned) = turned {
+    /// Moves a slider to one of its stops. The rows that this changes start again.
+    pub fn turn(&mut self, slider: WorldDial, stop: usize) {
+        let value = slider.stops()[stop.min(slider.last_stop())].into();
+        let changed = self
+            .rows_from_current()
+            .find_map(|row| slider.with_value(&row.settings, value));
+        if let Some(changed) = changed {
             self.is_edited = true;
-            self.adopt_world_of(&turned);
+            self.adopt_environment_of(&changed);
         }
     }
 
-    /// All lines, beginning with the current one.
-    fn in_turn(&self) -> impl Iterator<Item = &Line> {
-        self.lines.get(self.current).into_iter().chain(&self.lines)
+    /// All rows, beginning with the current one.
+    fn rows_from_current(&self) -> impl Iterator<Item = &Line> {
+        self.rows.get(self.current).into_iter().chain(&self.rows)
     }
 }
 
@@ -137,7 +144,7 @@ fn random_writes(design: &Scenario) -> impl Iterator<Item = (usize, f64)> {
 }
 
 /// A number as people write it in a file: with at most three decimals, and with none if it is whole.
-fn number(value: f64) -> Json {
+fn json_number(value: f64) -> Json {
     match (value * 1000.0).round() as u64 {
         thousandths if thousandths.is_multiple_of(1000) => json!(thousandths / 1000),
         thousandths => json!(thousandths as f64 / 1000.0),

@@ -1,8 +1,8 @@
-//! Names and texts that are written from right to left, as Arabic and Hebrew are.
+//! Unicode bidi isolation for names that are written from right to left, as Arabic and Hebrew are.
 //!
-//! In a sentence from left to right, such a name would also turn round what stands next to it. So the page runs a copy
-//! of the scenario in which each such name stands between two invisible characters, which keep it to itself. All
-//! sentences and labels take the names from there. The scenario's document has the names as they were written.
+//! In a left-to-right sentence, such a name would also reorder the text next to it. So the page runs a copy of the scenario
+//! in which each such name is wrapped in two invisible isolate characters. All sentences and labels take the names from there.
+//! The scenario's JSON document keeps the names as they were written.
 
 use std::sync::Arc;
 
@@ -10,14 +10,14 @@ use replication::scenario::Scenario;
 use serde_json::Value as Json;
 use text::bidi::has_rtl;
 
-/// The text up to [`END`] has a direction of its own.
+/// First Strong Isolate and Pop Directional Isolate. The text between them has a direction of its own.
 const BEGIN: char = '\u{2068}';
 const END: char = '\u{2069}';
 
-/// The scenario for a run on the screen. If nothing in it is written from right to left, it is the same.
+/// Returns the scenario with each right-to-left name isolated. Without such names, this is the same `Arc`.
 pub(crate) fn for_screen(scenario: Arc<Scenario>) -> Arc<Scenario> {
     let mut names = scenario.names.clone();
-    let all = [
+    let name_lists = [
         &mut names.nodes,
         &mut names.clients,
         &mut names.keys,
@@ -26,12 +26,16 @@ pub(crate) fn for_screen(scenario: Arc<Scenario>) -> Arc<Scenario> {
         &mut names.regions,
         &mut names.idempotency_keys,
     ];
-    let mut is_same = true;
-    for name in all.into_iter().flatten().filter(|name| has_rtl(name)) {
+    let mut is_unchanged = true;
+    for name in name_lists
+        .into_iter()
+        .flatten()
+        .filter(|name| has_rtl(name))
+    {
         *name = format!("{BEGIN}{name}{END}");
-        is_same = false;
+        is_unchanged = false;
     }
-    if is_same {
+    if is_unchanged {
         return scenario;
     }
     Arc::new(Scenario {
@@ -40,20 +44,20 @@ pub(crate) fn for_screen(scenario: Arc<Scenario>) -> Arc<Scenario> {
     })
 }
 
-/// An entry for the script with the names as the scenario's document has them.
+/// Removes the isolate characters from a script entry, so that its names match those in the scenario's document.
 pub(crate) fn as_written(entry: &Json) -> Json {
-    let text = |text: &str| {
+    let strip = |text: &str| {
         let inner = text.strip_prefix(BEGIN);
         let inner = inner.and_then(|text| text.strip_suffix(END));
         inner.unwrap_or(text).to_owned()
     };
     match entry {
-        Json::String(name) => text(name).into(),
+        Json::String(name) => strip(name).into(),
         Json::Array(entries) => entries.iter().map(as_written).collect(),
         Json::Object(fields) => {
             let fields = fields.iter();
             fields
-                .map(|(name, of)| (text(name), as_written(of)))
+                .map(|(name, value)| (strip(name), as_written(value)))
                 .collect()
         }
         _ => entry.clone(),

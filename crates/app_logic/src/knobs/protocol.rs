@@ -1,13 +1,14 @@
-//! Where writes enter.
+//! The knob (a control of the settings panel) that chooses the protocol: single-leader, multi-leader or leaderless.
 
 use replication::scenario::fields;
 use text::{msg, tr};
 
-use super::parts::{Board, Choice, ChoiceOptions, Knob, KnobChange};
+use super::context::Board;
+use super::knob::{Choice, ChoiceOptions, Knob, KnobChange};
 use crate::scenario_changes::presets::kind_named;
 use crate::scenario_changes::reshape::Reshape;
 
-const ENTRANCES: ChoiceOptions = &[
+const PROTOCOLS: ChoiceOptions = &[
     (
         "single_leader",
         msg!(context: "option of a setting", "One leader"),
@@ -29,15 +30,15 @@ const ENTRANCES: ChoiceOptions = &[
     ),
 ];
 
-pub fn knobs(board: &Board) -> Knob {
+pub fn choice(ctx: &Board) -> Knob {
     let change = |(kind, ..): &(&str, _, _)| KnobChange::Reshape(Reshape::Kind(kind_named(kind)));
     Knob::Choice(Choice {
         id: "entrance",
-        legend: tr!("Where do writes enter?"),
+        label: tr!("Where do writes enter?"),
         starts_new_run: true,
-        options: ENTRANCES,
-        changes: ENTRANCES.iter().map(change).collect(),
-        chosen: board.chosen(&fields::KIND).to_owned(),
+        options: PROTOCOLS,
+        changes: PROTOCOLS.iter().map(change).collect(),
+        chosen: ctx.chosen_name(&fields::KIND).to_owned(),
         ..Choice::default()
     })
 }

@@ -1,0 +1,36 @@
+//! Helpers for the edits that run a changed story from its start.
+
+use std::sync::Arc;
+
+use playground::start_of;
+use replication::scenario::{Scenario, ScenarioError};
+use serde_json::json;
+
+use super::{CursorTarget, Edit, Start};
+use crate::knobs::change_name;
+use crate::store::{NewRun, NextRun, PageState};
+
+/// Opens a new run, paused at its start.
+pub(super) fn restart(state: &PageState, scenario: Scenario, seed: u64) -> Edit {
+    let name = change_name(&state.scenario, &scenario, (state.seed, seed));
+    let start = Start::Paused(CursorTarget::At(start_of(&scenario)));
+    let run = NewRun::new(name, Arc::new(scenario), seed);
+    let mut edit = Edit::new(NextRun::Child(run), start);
+    edit.notice.says_restarted = true;
+    edit
+}
+
+/// The scenario without its introduction, narration and expected verdicts, which all describe the unchanged run.
+///
+/// # Errors
+/// Never in practice: these fields are optional.
+pub fn without_narration(scenario: &Scenario) -> Result<Scenario, ScenarioError> {
+    let mut stripped = scenario.with_all([
+        ("/story", json!("")),
+        ("/narration", json!([])),
+        ("/expect", json!({})),
+    ])?;
+    stripped.remove_step_lines();
+    stripped.about = run_index::declared_promises(scenario);
+    Ok(stripped)
+}
