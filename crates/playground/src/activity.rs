@@ -1,4 +1,4 @@
-//! What the clients do, and what fails meanwhile.
+//! The playground's workload ([`Activity`]), and the fault that it meets ([`Situation`]).
 //!
 //! URLs, files and the row of buttons have one name for both: a [`PlaygroundScene`].
 
@@ -10,7 +10,7 @@ use text::tr;
 
 use crate::{ActionKind, Mode, Playground, TimedAction, live};
 
-/// What the clients do.
+/// What the clients (Alice, Bob and Carol) do.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Activity {
     /// One write and the reads after it, played slowly. It shows why something goes wrong.
@@ -19,7 +19,7 @@ pub enum Activity {
     Live,
 }
 
-/// Who reads after the one write. Each film tests one promise.
+/// Who reads after the one write. Each film tests one promise (consistency guarantee).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Film {
     /// Read-your-writes: Alice pays, and checks her balance.
@@ -35,23 +35,23 @@ pub enum Film {
 pub enum Situation {
     /// No fault.
     NothingFails,
-    /// The copy that has acknowledged Alice's write crashes for good.
+    /// The replica that has acknowledged Alice's write crashes for good.
     LeaderCrashes,
-    /// Another copy is down before she writes.
+    /// Another replica is down before Alice writes.
     FollowerDown,
-    /// She is cut off with a minority of the copies, and later the network heals.
+    /// Alice is cut off with a minority of the replicas, and later the network heals.
     NetworkSplits,
     /// Bob writes at the same moment.
     TwoPay,
 }
 
 impl Activity {
-    /// The activity of a scenario. `None` for a story.
+    /// The activity of a scenario. `None` for a story (a hand-written scenario).
     pub fn of(scenario: &Scenario) -> Option<Activity> {
         PlaygroundScene::of(scenario).map(Activity::of_scene)
     }
 
-    /// The situations that it can meet, in the order of the screen. In traffic, each key has only one writer.
+    /// The situations that this activity can meet, in the order of the screen. In traffic, each key has only one writer.
     pub fn situations(self) -> &'static [Situation] {
         match self {
             Activity::Payment(_) => &Situation::ALL,
@@ -59,7 +59,7 @@ impl Activity {
         }
     }
 
-    /// Its name on the switch.
+    /// The label on the switch between activities.
     pub fn name(self) -> &'static str {
         match self {
             Activity::Payment(Film::Chat) => tr!("One chat"),
@@ -79,7 +79,7 @@ impl Activity {
 }
 
 impl Film {
-    /// The promise that it tests.
+    /// The promise that the film tests.
     pub fn promise(self) -> Promise {
         match self {
             Film::OwnRead => Promise::ReadYourWrites,
@@ -90,7 +90,7 @@ impl Film {
 }
 
 impl Situation {
-    /// All of them, in the order of the screen.
+    /// All situations, in the order of the screen.
     pub const ALL: [Situation; 5] = [
         Self::NothingFails,
         Self::LeaderCrashes,
@@ -99,7 +99,7 @@ impl Situation {
         Self::TwoPay,
     ];
 
-    /// The scene in which Alice's payment meets it.
+    /// The scene in which Alice's payment meets this situation.
     pub fn scene(self) -> PlaygroundScene {
         match self {
             Self::NothingFails => PlaygroundScene::NothingFails,
@@ -110,7 +110,7 @@ impl Situation {
         }
     }
 
-    /// Its name on the screen, in the words of a mode.
+    /// The name on the screen, which depends on whether the mode has one leader.
     pub fn name(self, mode: Mode) -> &'static str {
         match (self, mode) {
             (Self::LeaderCrashes, Mode::Leaderless) => tr!("A copy loses its disk"),
@@ -119,7 +119,7 @@ impl Situation {
         }
     }
 
-    /// The question that it answers.
+    /// The question that a run in this situation answers.
     pub fn question(self, activity: Activity) -> &'static str {
         match (self, activity) {
             (Self::NothingFails, Activity::Live) => tr!("How many reads are stale?"),
@@ -141,7 +141,7 @@ impl Playground {
         self.activity
     }
 
-    /// The scene that names its activity, and the situation of a payment.
+    /// The scene that names the activity, and the situation of a payment.
     pub fn scene(&self) -> PlaygroundScene {
         match self.activity {
             Activity::Payment(Film::OwnRead) => self.situation.scene(),
@@ -151,7 +151,7 @@ impl Playground {
         }
     }
 
-    /// The same settings in a scene. The visitor's actions are tied to the operations of the old one, so they are dropped.
+    /// Switches to another scene. The user's actions are tied to the operations of the old one, so they are dropped.
     #[must_use]
     pub fn in_scene(&self, scene: PlaygroundScene) -> Self {
         let situation = Situation::ALL
@@ -167,13 +167,13 @@ impl Playground {
         }
     }
 
-    /// The same settings for Alice's payment in a situation.
+    /// Switches to Alice's payment in a situation.
     #[must_use]
     pub fn payment_in(&self, situation: Situation) -> Self {
         self.in_scene(situation.scene())
     }
 
-    /// The same settings in a situation, and in the same activity if that can meet it.
+    /// Switches to a situation. Live traffic stays if it can meet the situation; anything else becomes Alice's payment.
     #[must_use]
     pub fn in_situation(&self, situation: Situation) -> Self {
         if self.activity == Activity::Live && Activity::Live.situations().contains(&situation) {
@@ -183,7 +183,7 @@ impl Playground {
         }
     }
 
-    /// The situation that a payment meets. `None` in live traffic, in a card's film, and after the visitor's own fault or repair.
+    /// The situation that a payment meets. `None` in live traffic, in a card's film, and after the user's own fault or repair.
     pub(crate) fn chosen_payment(&self) -> Option<Situation> {
         let changes_faults = self.actions.iter().any(|TimedAction { action, .. }| {
             !matches!(
@@ -215,7 +215,7 @@ pub fn is_round(scenario: &Scenario) -> bool {
     Activity::of(scenario).is_some()
 }
 
-/// Where a scenario is worth watching from.
+/// The time at which playback of a scenario starts: after the setup of a payment, or the warm-up of live traffic.
 pub fn start_of(scenario: &Scenario) -> SimTime {
     match Activity::of(scenario) {
         Some(Activity::Payment(_)) => ROUND_START,

@@ -1,42 +1,42 @@
-//! The card of a promise. Both activities have one for each of the three promises.
+//! The view model of a card: the box below the picture that says whether one promise (consistency guarantee) holds.
 
 use replication::promise::Promise;
 use text::tr;
 
-/// How a promise stands under some settings.
+/// Whether a promise holds under some settings.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Standing {
-    /// Some read has broken it.
+    /// Some read has broken the promise.
     Broken,
-    /// No read can.
+    /// No read can break it.
     Guaranteed,
-    /// No read has, but one could.
+    /// No read has broken it, but one could.
     Lucky,
     /// No read has tested it, or the runs are not counted yet.
     Untested,
 }
 
-/// The card of one promise.
+/// The card of read-your-writes, monotonic reads or consistent prefix.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Card {
     /// The promise.
     pub promise: Promise,
-    /// How it stands.
+    /// Whether the promise holds.
     pub standing: Standing,
-    /// How often it breaks, with what that is a share of. In a film, what this run shows.
+    /// How often it breaks, as "broken in 16 % of Alice's reads". For a single payment, what this run shows.
     pub rate: String,
-    /// The same for one line of a phone's card.
+    /// `rate`, shortened to one line on a phone.
     pub short_rate: String,
-    /// What it asks for, or why its rate is not what a student would expect.
+    /// What the promise asks for, or why its rate is not what a student would expect.
     pub rule: String,
-    /// Whether the picture is about its promise.
+    /// Whether the picture is about this promise.
     pub is_chosen: bool,
-    /// While a violation of live traffic lights it: who has just been harmed.
+    /// Who has just been harmed, while a violation in live traffic highlights the card.
     pub news: Option<String>,
 }
 
 impl Card {
-    /// What one of the three promises asks for, in the words of the chat.
+    /// What one of the three promises asks for, in terms of the chat workload.
     pub(crate) fn usual_rule(promise: Promise) -> &'static str {
         match promise {
             Promise::ReadYourWrites => tr!("Alice should see her own question."),

@@ -1,4 +1,5 @@
-//! The settings that no mode and no slider shows: a preset, fixes, and single settings from the panel.
+//! Extras: JSON patches on top of the scenario that the playground generates from its mode and sliders.
+//! An extra is a preset (a real database's settings), a fix (a suggested cure for an anomaly), or an edit in the settings panel.
 
 use replication::fixes::{Fix, differs};
 use replication::scenario::presets::{NEWEST_EDITION, Preset, without_edition};
@@ -10,16 +11,16 @@ use crate::presets::System;
 use crate::scenario::patches::{self, Patch, is_system_setting};
 use crate::{Mode, Playground, Setup};
 
-/// Settings that belong together. They stay in the value even while the mode has no use for them.
+/// Settings that belong together. They stay in the [`Playground`] even while the mode has no use for them.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Extra {
-    /// Where they come from.
+    /// Where the settings come from.
     pub source: ExtraSource,
-    /// Its name. Labels translate it. Single settings have none.
+    /// The English name, which labels translate. Empty for edits in the panel.
     pub name: String,
     /// JSON pointers, and the value at each.
     pub changes: Vec<Patch>,
-    /// The kinds of replication that it is for, as files name them. Empty for all.
+    /// The kinds of replication that the extra is for, as files name them. Empty for all.
     kinds: Vec<Json>,
     /// For a preset: its mode and quorums at each N.
     pub(crate) setups: Vec<Setup>,
@@ -34,7 +35,7 @@ pub enum ExtraSource {
     Preset(String),
     /// The fix with this id.
     Fix(String),
-    /// The panel.
+    /// Single settings, edited in the panel.
     Settings,
 }
 
@@ -43,16 +44,15 @@ pub enum ExtraSource {
 pub enum ExtraStatus {
     /// All of it is in force.
     Whole,
-    /// It is a preset, and the mode and the sliders replace its rule for "done".
+    /// The extra is a preset, and the mode and the sliders replace its acknowledgement rule.
     Adapted,
-    /// It is for another mode, or contradicts the sliders.
+    /// The extra is for another mode, or contradicts the sliders.
     Off,
     /// The scenario rejects it.
     Rejected(ScenarioError),
 }
 
 impl ExtraStatus {
-    /// Whether the extra is in force.
     pub(crate) fn is_on(&self) -> bool {
         matches!(self, ExtraStatus::Whole | ExtraStatus::Adapted)
     }
@@ -83,7 +83,7 @@ impl Extra {
 
     /// The settings of a fix.
     pub fn of_fix(fix: &Fix) -> Self {
-        // A fix from the catalogue is stored with its English name, so that the visitor can still switch languages.
+        // A fix from the catalogue is stored with its English name, so that the user can still switch languages.
         let name = in_english(|| Fix::named(&fix.id))
             .map_or_else(|| fix.name.clone(), |listed| listed.name);
         // The playground decides itself how long a round is.
@@ -102,7 +102,7 @@ impl Extra {
         }
     }
 
-    /// Single settings.
+    /// An extra of single settings.
     pub fn of_settings(changes: Vec<Patch>) -> Self {
         Extra {
             source: ExtraSource::Settings,
@@ -118,11 +118,11 @@ impl Extra {
         matches!(self.source, ExtraSource::Preset(_))
     }
 
-    /// Whether it has this value at a pointer.
+    /// Whether the extra sets the field at `pointer` to `value`.
     pub(crate) fn sets(&self, pointer: &str, value: &str) -> bool {
         self.changes
             .iter()
-            .any(|(own, set)| own == pointer && set == value)
+            .any(|(field, set_to)| field == pointer && set_to == value)
     }
 
     pub(crate) fn is_for(&self, mode: Mode) -> bool {
@@ -131,7 +131,7 @@ impl Extra {
 }
 
 impl Playground {
-    /// The same with a fix. If it only changes the mode or a slider, those move, and no extra is added.
+    /// Applies a fix. If it only changes the mode or a slider, those move, and no extra is added.
     ///
     /// # Errors
     /// If the fix does not fit.
@@ -152,10 +152,10 @@ impl Playground {
         Ok(next)
     }
 
-    /// The same after an edit in the settings panel. `edit` gets the scenario without faults, and returns the edited one.
+    /// Applies an edit from the settings panel. `edit` gets the scenario without faults, and returns the edited one.
     ///
     /// # Errors
-    /// Those of `edit`.
+    /// If `edit` fails.
     pub fn changed(
         &self,
         edit: &dyn Fn(&Scenario) -> Result<Scenario, ScenarioError>,
@@ -176,7 +176,7 @@ impl Playground {
         Ok(next.with_settings_of(&after))
     }
 
-    /// The same with the mode, the sliders and the other settings of a scenario.
+    /// Adopts the mode, the sliders and the other settings of a scenario.
     pub(crate) fn with_settings_of(&self, scenario: &Scenario) -> Self {
         let mut next = self.with_setup(Setup::of(scenario));
         let mut baseline = next.clone();

@@ -1,4 +1,4 @@
-//! The fact beside a slider: what its position asks for, and how long that takes.
+//! The short text ("fact") beside the slider for W, R or the lag, such as "needs 2 copies, waits 340 ms".
 
 use narration::quantity::wait_words;
 use text::{tr, trn};
@@ -6,35 +6,35 @@ use text::{tr, trn};
 use crate::summary::unbroken;
 use crate::{Mode, Parameter, RateCache, Rates, Setup, Status};
 
-/// The fact of a slider. It has a wait once that is measured, unless such requests fail or stall. `setup` is that of the open round.
+/// Returns a slider's text, with the median latency once that is measured, unless such requests fail or stall.
+/// `setup` is that of the open round.
 ///
-/// The fact of N takes runs of its own, so it is a [`Tolerance`](crate::live::Tolerance), and `None` here.
+/// Returns `None` for N, whose text needs runs of its own: see [`Tolerance`](crate::live::Tolerance).
 pub fn slider_fact(
     parameter: Parameter,
     status: &Status,
     setup: Setup,
     cache: &RateCache,
 ) -> Option<String> {
-    let (playground, service) = (&status.settings, status.service);
-    let (fewest_copies, write_us, read_us) = match cache.of_settings(playground) {
+    let (playground, service, r) = (&status.settings, status.service, setup.r);
+    let (mut fewest_copies, mut write_us, mut read_us) = (None, None, None);
+    match cache.of_settings(playground) {
         Some(Rates::Live(rates)) => {
-            let [writes_flow, reads_flow] =
-                [service.write, service.read].map(|last| status.is_steady(last));
-            (
-                rates.fewest_copies.filter(|_| writes_flow),
-                rates.write_wait_us().filter(|_| writes_flow),
-                rates.read_wait_us().filter(|_| reads_flow),
-            )
+            if status.is_steady(service.write) {
+                (fewest_copies, write_us) = (rates.fewest_copies, rates.write_wait_us());
+            }
+            if status.is_steady(service.read) {
+                read_us = rates.read_wait_us();
+            }
         }
-        Some(Rates::Payment(rates)) => (
-            None,
-            rates
-                .write_wait_us()
-                .filter(|_| rates.failed_writes().part == 0),
-            rates.read_wait_us(),
-        ),
-        None => (None, None, None),
-    };
+        Some(Rates::Payment(rates)) => {
+            if rates.failed_writes().part == 0 {
+                write_us = rates.write_wait_us();
+            }
+            read_us = rates.read_wait_us();
+        }
+        None => {}
+    }
     let (copies, wait_us) = match parameter {
         Parameter::Copies => return None,
         Parameter::Lag if setup.mode == Mode::Leaderless => {
@@ -42,24 +42,19 @@ pub fn slider_fact(
         }
         Parameter::Lag => return Some(tr!("from copy to copy").to_owned()),
         Parameter::Write => {
-            // Semi-sync settles for fewer copies when its followers are down.
+            // Semi-sync settles for fewer replicas when its followers are down.
             let w = fewest_copies.unwrap_or(setup.w).min(setup.w);
-            (
-                trn!(context: "a write", w, "needs {w} copy", "needs {w} copies"),
-                write_us,
-            )
+            let copies = trn!(context: "a write", w, "needs {w} copy", "needs {w} copies");
+            (copies, write_us)
         }
-        // Such a read may ask more copies than it waits for.
-        Parameter::Read if setup.mode == Mode::Leaderless => (
-            trn!(context: "a read", setup.r, "needs {r} copy", "needs {r} copies", r = setup.r),
-            read_us,
-        ),
+        // Such a read may ask more replicas than it waits for.
+        Parameter::Read if setup.mode == Mode::Leaderless => {
+            let copies = trn!(context: "a read", r, "needs {r} copy", "needs {r} copies");
+            (copies, read_us)
+        }
         Parameter::Read => {
-            let r = setup.r;
-            (
-                trn!(context: "a read", r, "asks {r} copy", "asks {r} copies"),
-                read_us,
-            )
+            let copies = trn!(context: "a read", r, "asks {r} copy", "asks {r} copies");
+            (copies, read_us)
         }
     };
     Some(match wait_us {

@@ -1,4 +1,5 @@
-//! The playground's words for a violation: who is harmed, and why.
+//! The caption for a violation of a consistency guarantee: a headline that says who is harmed, and a line with the cause.
+//! In the playground, the clients either pay from a bank balance or post questions and answers in a chat.
 
 use narration::Caption;
 use narration::news::conflict_words;
@@ -10,7 +11,8 @@ use replication::trace::{Action, Kind};
 use scene::SceneIndex;
 use text::tr;
 
-use crate::payment::{QUESTION, stored_write};
+use crate::payment::QUESTION;
+use crate::records::{is_fault, stored_write};
 use crate::{Activity, Film};
 
 /// The caption while a violation is on the screen.
@@ -21,7 +23,7 @@ pub(crate) fn caption(run: &dyn Run, index: &SceneIndex, violation: &Violation) 
     }
 }
 
-/// Why it has happened, in words that fit what the copies show at the cursor.
+/// Explains the violation, in a way that fits what the replicas show at the cursor.
 fn cause(run: &dyn Run, index: &SceneIndex, violation: &Violation) -> Option<String> {
     if violation.promise == Promise::NoSilentOverwrite {
         return conflict_words(run, index);
@@ -51,11 +53,11 @@ fn cause(run: &dyn Run, index: &SceneIndex, violation: &Violation) -> Option<Str
     overtaken.or_else(|| why_old(run, &names, violation))
 }
 
-/// Whether a copy of the lost write had lost its disk, and another fault followed before the loss.
+/// Whether a replica of the lost write had lost its disk, and another fault followed before the loss.
 fn met_two_faults(run: &dyn Run, violation: &Violation) -> bool {
     let (mut holders, mut is_wiped) = (Vec::new(), false);
     run.records()[..violation.at.index()].iter().any(|record| {
-        let is_second_fault = is_wiped && matches!(record.kind, Kind::Crashed { .. } | Kind::Cut { .. });
+        let is_second_fault = is_wiped && is_fault(record);
         let stored = stored_write(record.kind).filter(|(_, write)| violation.writes.contains(write));
         holders.extend(stored.map(|(node, _)| node));
         is_wiped |= matches!(record.kind, Kind::Crashed { node, disk_lost: true, .. } if holders.contains(&node));
@@ -63,7 +65,7 @@ fn met_two_faults(run: &dyn Run, violation: &Violation) -> bool {
     })
 }
 
-/// In the chat: the copy that served the wrong read, if it still holds the answer without the question at the cursor.
+/// In the chat: the replica that served the wrong read, if it still holds the answer without the question at the cursor.
 fn overtaken_copy(run: &dyn Run, violation: &Violation) -> Option<NodeId> {
     let is_chat = Activity::of(run.scenario()) == Some(Activity::Payment(Film::Chat));
     if !is_chat || violation.promise != Promise::ConsistentPrefix {
@@ -72,7 +74,7 @@ fn overtaken_copy(run: &dyn Run, violation: &Violation) -> Option<NodeId> {
     let nodes = run.nodes();
     let is_overtaken = |copy: &NodeId| {
         let node = &nodes[usize::from(copy.0)];
-        // What it shows for each key. A write in its log has arrived, even if it is not shown yet.
+        // The value that the replica shows for each key. A write in its log has arrived, even if it is not shown yet.
         let [question, answer] = node.held[..] else {
             return false;
         };
@@ -87,10 +89,10 @@ fn overtaken_copy(run: &dyn Run, violation: &Violation) -> Option<NodeId> {
         .min()
 }
 
-/// Who is harmed.
+/// Says who is harmed.
 fn headline(run: &dyn Run, index: &SceneIndex, violation: &Violation) -> String {
     let (records, names) = (run.records(), &run.scenario().names);
-    if let Some((op, key, number)) = lost_post(run, violation) {
+    if let Some(LostPost { op, key, number }) = lost_post(run, violation) {
         let who = names.client(op.client);
         return match key {
             KeyId(0) => tr!("{who}’s Question {number} is lost."),
@@ -117,8 +119,15 @@ fn headline(run: &dyn Run, index: &SceneIndex, violation: &Violation) -> String 
     }
 }
 
-/// In live traffic: the write that a violation proves lost, with its key and its number.
-pub(crate) fn lost_post(run: &dyn Run, violation: &Violation) -> Option<(OpId, KeyId, i64)> {
+/// A question (key 0) or an answer of the chat that was acknowledged, and then lost.
+pub(crate) struct LostPost {
+    pub op: OpId,
+    key: KeyId,
+    number: i64,
+}
+
+/// Returns the write that a violation proves lost. `None` outside live traffic.
+pub(crate) fn lost_post(run: &dyn Run, violation: &Violation) -> Option<LostPost> {
     if violation.promise != Promise::NoAckedWriteLost
         || Activity::of(run.scenario()) != Some(Activity::Live)
     {
@@ -133,12 +142,12 @@ pub(crate) fn lost_post(run: &dyn Run, violation: &Violation) -> Option<(OpId, K
                     key,
                     change: Change::Set(Value::Number(number)),
                 },
-        } if violation.writes.first() == Some(&write) => Some((op, key, number)),
+        } if violation.writes.first() == Some(&write) => Some(LostPost { op, key, number }),
         _ => None,
     })
 }
 
-/// Whether the write that a read has missed is the film's own, and lowers the balance that the read has seen.
+/// Whether the write that a read has missed is a planned one, not the user's, and lowers the balance that the read has seen.
 fn misses_payment(run: &dyn Run, violation: &Violation, seen: Value) -> bool {
     violation.evidence.iter().any(|record| {
         let Kind::Invoked {

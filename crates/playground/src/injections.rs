@@ -1,11 +1,11 @@
-//! What if, while traffic flows: a situation is injected into the running system, and stays until the next one.
+//! Fault injection into live traffic, the playground's continuous workload. A [`Situation`] strikes, and lasts until the next one.
 
 use replication::primitives::time::SimTime;
 
-use crate::live::{EARLIER_FAULTS_MS, WARM_UP};
+use crate::live_times::{EARLIER_FAULTS_MS, WARM_UP};
 use crate::{Activity, Playground, PlaygroundScene, Situation};
 
-/// The most injections that a round remembers. Each costs a trial run.
+/// The most injections that a round (one generated scenario) remembers. Each costs a trial run.
 pub const INJECTIONS_MAX: usize = 12;
 
 /// A change of the situation during a round of live traffic. [`Situation::NothingFails`] is a repair.
@@ -13,32 +13,32 @@ pub const INJECTIONS_MAX: usize = 12;
 pub struct Injection {
     /// What fails.
     pub situation: Situation,
-    /// When the previous situation is repaired, and this one begins. The leader's crash then waits for the next "done".
+    /// When the previous situation is repaired, and this one begins. The leader's crash then waits for the next acknowledgement.
     pub from_ms: u64,
 }
 
 impl Injection {
-    /// When a situation begins, unless the visitor chooses the moment: as soon as playback does.
+    /// When a situation begins, unless the user chooses the moment: as soon as playback does.
     pub const USUAL_MS: u64 = WARM_UP.0 / 1000;
 }
 
 impl Playground {
-    /// What fails. In live traffic, that is the last situation of the round. [`Status`](crate::Status) has that at the cursor.
+    /// What fails: in live traffic, the round's last situation. For the one at the cursor, see [`Status`](crate::Status).
     pub fn situation(&self) -> Situation {
         self.injections
             .last()
             .map_or(self.situation, |last| last.situation)
     }
 
-    /// The last situation of live traffic in which something fails. The visitor's own fault counts as a crash of the leader.
+    /// The last situation of live traffic in which something fails. The user's own fault counts as a crash of the leader.
     pub(crate) fn last_fault(&self) -> Situation {
         let mut situations = self.injections.iter().map(|injection| injection.situation);
         let last = situations.rfind(|situation| *situation != Situation::NothingFails);
         last.unwrap_or(Situation::LeaderCrashes)
     }
 
-    /// The same live traffic, in a situation from this moment on, or from the next whole millisecond. Nothing changes before that.
-    /// A new fault repairs the visitor's own, so that the two can't hit the same copy or link.
+    /// Injects a situation at `at`, rounded up to a whole millisecond. Nothing changes before that.
+    /// A new fault repairs the user's own, so that the two can't hit the same replica or link.
     #[must_use]
     pub fn with_injection(&self, situation: Situation, at: SimTime) -> Self {
         let from_ms = at.0.div_ceil(1000);
@@ -53,7 +53,7 @@ impl Playground {
         next
     }
 
-    /// The same settings for live traffic in a situation. In one that traffic can't meet, nothing fails.
+    /// Switches to live traffic in a situation. In one that traffic can't meet, nothing fails.
     #[must_use]
     pub fn traffic_in(&self, situation: Situation) -> Self {
         let traffic = self.in_scene(PlaygroundScene::Live);
@@ -64,7 +64,7 @@ impl Playground {
         }
     }
 
-    /// The situation that is in force at the end, as it is injected into the warm-up of a measured round.
+    /// The injection that is in force at the end, moved into the warm-up, as rounds that measure rates have it.
     pub(crate) fn lasting_injection(&self) -> Option<Injection> {
         let last = self.injections.last()?;
         (last.situation != Situation::NothingFails).then_some(Injection {

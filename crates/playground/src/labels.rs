@@ -1,4 +1,5 @@
-//! The labels below the picture: one for each extra, with its price, and one for the visitor's actions.
+//! The removable labels below the picture: one for each extra (a preset, a fix or an edited setting), and one for the user's actions.
+//! A fix's label names its price, such as slower reads, which is found by running the playground with and without the fix.
 
 use narration::quantity::wait_words;
 use playback::episode::Episode;
@@ -15,19 +16,19 @@ const PRICE_SEEDS: u64 = 12;
 
 /// A shorter delay is not worth a word, in microseconds.
 const NOTICEABLE_US: u64 = 2_000;
-/// The same in one round of live traffic, where chance makes a difference of some milliseconds.
+/// The threshold for one round of live traffic, where chance makes a difference of some milliseconds.
 const TRAFFIC_NOTICEABLE_US: u64 = 10_000;
 
-/// What the page says about an extra, or about the visitor's actions.
+/// What the page says about an extra, or about the user's actions.
 #[derive(Clone, Debug, PartialEq)]
 pub struct ExtraLabel {
-    /// Its whole name.
+    /// The full name.
     pub name: String,
-    /// Its price, what it assumes, or why it is not in force.
+    /// The extra's price, what it assumes, or why it is not in force.
     pub remark: String,
-    /// Whether it is in force.
+    /// Whether the extra is in force.
     pub is_on: bool,
-    /// The playground without it.
+    /// The playground after the label is removed.
     pub without: Playground,
 }
 
@@ -35,7 +36,7 @@ pub struct ExtraLabel {
 type NameChange = fn(&Scenario, &Scenario) -> String;
 
 impl Playground {
-    /// A label for each extra, and one for the visitor's actions. The settings panel supplies `name_change`.
+    /// A label for each extra, and one for the user's actions. The settings panel supplies `name_change`.
     pub fn labels(&self, name_change: NameChange) -> Vec<ExtraLabel> {
         let round = self.round();
         let mut labels = Vec::from_iter(
@@ -57,7 +58,7 @@ impl Playground {
         labels
     }
 
-    /// The label of a remedy that has only moved the sliders or changed the mode, from `before`.
+    /// The label of a fix that adds no extra, because it has only changed the mode or the sliders from `before`.
     pub fn label_of_setup(&self, name: String, before: Setup) -> ExtraLabel {
         let without = self.with_setup(before);
         ExtraLabel {
@@ -100,33 +101,30 @@ impl Playground {
             (ExtraStatus::Adapted, _) => tr!("but with your mode and sliders").to_owned(),
             _ => tr!("off: it does not fit this mode or these sliders").to_owned(),
         };
-        let adds_tool = is_on && extra.is_preset() && round.scenario.adds_failover_tool();
-        let remarks = adds_tool
-            .then(|| tr!("with a failover tool"))
-            .into_iter()
-            .chain([&*remark]);
+        let mut remarks = vec![&*remark];
+        if is_on && extra.is_preset() && round.scenario.adds_failover_tool() {
+            remarks.insert(0, tr!("with a failover tool"));
+        }
+        remarks.retain(|remark| !remark.is_empty());
         ExtraLabel {
             name,
-            remark: Vec::from_iter(remarks.filter(|remark| !remark.is_empty())).join(" · "),
+            remark: remarks.join(" · "),
             is_on,
             without,
         }
     }
 }
 
-/// What a scene costs under several seeds, while nothing fails.
+/// What some settings cost under several seeds, while nothing fails. The times are mean latencies.
 #[derive(Default)]
 struct Costs {
-    /// The mean wait of its writes.
     write_us: u64,
-    /// The mean wait of its reads.
     read_us: u64,
-    /// How many of these requests failed.
-    failed: u32,
-    /// The copies that have answered a read, as bits.
+    failed_count: u32,
+    /// A bit set of the replicas that have answered a read.
     answering: u16,
     partitions: u8,
-    /// Whether each reader keeps to one copy.
+    /// Whether each reader keeps to one replica.
     is_sticky: bool,
     is_live: bool,
 }
@@ -150,20 +148,20 @@ impl Costs {
         for seed in 0..if is_live { 1 } else { PRICE_SEEDS } {
             let run = playground.with_seed(seed).run();
             let episode = Episode::of(run.as_ref());
-            let is_paid = |request: &&Request| {
+            let is_counted = |request: &&Request| {
                 is_live
                     || episode.is_some_and(|episode| {
                         request.op == episode.write || Some(request.op) == episode.last_read
                     })
             };
-            for request in Requests::of(run.as_ref()).ended.iter().filter(is_paid) {
+            for request in Requests::of(run.as_ref()).ended.iter().filter(is_counted) {
                 let waits_us = if request.is_write {
                     &mut writes
                 } else {
                     &mut reads
                 };
                 waits_us.push(request.end.0 - request.start.0);
-                costs.failed += u32::from(request.has_failed);
+                costs.failed_count += u32::from(request.has_failed);
             }
             for record in run.records() {
                 if let Kind::Served { node, .. } = record.kind {
@@ -180,7 +178,7 @@ impl Costs {
         let write_us = self.write_us.saturating_sub(before.write_us);
         let read_us = self.read_us.saturating_sub(before.read_us);
         let time = wait_words(write_us.max(read_us));
-        if self.failed > before.failed {
+        if self.failed_count > before.failed_count {
             tr!("price: more requests fail").to_owned()
         } else if self.partitions < before.partitions {
             tr!("price: the data can’t be spread over machines").to_owned()
@@ -188,10 +186,12 @@ impl Costs {
             tr!("price: if that copy is slow, its reader stays behind").to_owned()
         } else if self.is_live && write_us.max(read_us) > TRAFFIC_NOTICEABLE_US {
             // The table and the sliders have the times, from many rounds.
-            match [write_us, read_us].map(|us| us > TRAFFIC_NOTICEABLE_US) {
-                [true, true] => tr!("price: writes and reads wait longer"),
-                [true, false] => tr!("price: writes wait longer"),
-                [false, _] => tr!("price: reads wait longer"),
+            if write_us <= TRAFFIC_NOTICEABLE_US {
+                tr!("price: reads wait longer")
+            } else if read_us <= TRAFFIC_NOTICEABLE_US {
+                tr!("price: writes wait longer")
+            } else {
+                tr!("price: writes and reads wait longer")
             }
             .to_owned()
         } else if !self.is_live && write_us > read_us.max(NOTICEABLE_US) {

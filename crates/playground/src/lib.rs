@@ -1,6 +1,6 @@
 //! The playground: six modes of replication, four sliders, and what goes wrong under them.
 //!
-//! All that the visitor has chosen is one value, [`Playground`], and a click makes another one. [`Playground::scenario`]
+//! All that the user has chosen is one value, [`Playground`], and a click makes another one. [`Playground::scenario`]
 //! turns it into a *round*: one scenario for the simulator. Everything on the screen is derived from runs of such rounds.
 //!
 //! | Read | For |
@@ -12,11 +12,11 @@
 //! | `status` | What is true at the cursor of a run |
 //! | `share`, `rates` | Measuring either activity over many seeds |
 //! | `mode_rows`, `table` | The table of modes beside the picture, and All modes |
-//! | `caption`, `harm`, `card`, `facts`, `summary`, `labels` | The texts that both activities share |
+//! | `caption`, `narrator`, `harm`, `card`, `facts`, `summary`, `labels` | The texts that both activities share |
 //! | `offer` | The fix behind the **Try** button |
 //! | `selection`, [`picture`] | What a figure shows of all that, and what a saved picture does |
 //!
-//! As on the screen, a *copy* is a replica, a write is *done* once it is acknowledged, and a *promise* is a consistency
+//! On the screen and in some names, a *copy* is a replica, a write is *done* once it is acknowledged, and a *promise* is a consistency
 //! guarantee. A *legacy* round is a document of release 1.0 or 1.1, whose links held a scenario and not this value.
 //! Which settings guarantee a promise is the core's knowledge: see [`replication::guarantees`].
 
@@ -32,12 +32,15 @@ mod harm;
 mod injections;
 mod labels;
 pub mod live;
+mod live_times;
 mod mode_rows;
+mod narrator;
 mod offer;
 pub mod payment;
 pub mod picture;
 mod presets;
 mod rates;
+mod records;
 mod scenario;
 mod selection;
 mod setup;
@@ -55,13 +58,14 @@ use replication::scenario::Scenario;
 
 pub use actions::{ACTIONS_MAX, Action, ActionKind, Links, Target, TimedAction};
 pub use activity::{Activity, Film, Situation, is_round, scene_name, start_of};
-pub use caption::{ack_rule, arrangement, caption};
+pub use caption::caption;
 pub use card::{Card, Standing};
 pub use extras::{Extra, ExtraSource, ExtraStatus};
 pub use facts::slider_fact;
 pub use injections::{INJECTIONS_MAX, Injection};
 pub use labels::ExtraLabel;
 pub use mode_rows::{Cell, ModeRow, ModeRows, Question};
+pub use narrator::{ack_rule, arrangement};
 pub use offer::{Harm, Remedy, offer};
 pub use rates::{Batch, RateCache, Rates};
 pub use scenario::patches::is_stretched_timeout;
@@ -69,11 +73,11 @@ pub use scenario::{OPENING, Round};
 pub use selection::{Control, Selection};
 pub use setup::{Mode, Parameter, Setup};
 pub use share::Share;
-pub use status::{Attempt, ComingFault, Service, Status};
+pub use status::{Attempt, Breaks, ComingFault, Service, Status};
 pub use summary::{Detail, Summary};
 pub use table::{Column, ModeTable};
 
-/// What the visitor has set up.
+/// What the user has set up.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Playground {
     /// What the clients do.
@@ -82,15 +86,15 @@ pub struct Playground {
     situation: Situation,
     /// What fails in live traffic, and from when. Each ends the one before it.
     pub injections: Vec<Injection>,
-    /// Whether a film's write is held up on its way to the copies that are read, to show what chance seldom does.
+    /// Whether a payment's write is delayed on its way to the replicas that are read, to force a rare anomaly.
     pub is_arranged: bool,
     /// The mode and the sliders.
     pub setup: Setup,
     /// Further settings, in the order in which they apply: a preset, fixes, and single settings.
     pub extras: Vec<Extra>,
-    /// The visitor's own faults, repairs and requests, in order.
+    /// The user's own faults, repairs and requests, in order.
     pub actions: Vec<TimedAction>,
-    /// The seed of its run.
+    /// The seed of the run.
     pub seed: u64,
 }
 
@@ -111,7 +115,7 @@ impl Default for Playground {
 }
 
 impl Playground {
-    /// The same with another mode or other sliders.
+    /// Replaces the mode and the sliders.
     #[must_use]
     pub fn with_setup(&self, setup: Setup) -> Self {
         Playground {
@@ -120,7 +124,7 @@ impl Playground {
         }
     }
 
-    /// The same in a mode. A preset brings its own W and R to its mode.
+    /// Switches to a mode. A preset brings its own W and R to its mode.
     #[must_use]
     pub fn in_mode(&self, mode: Mode) -> Self {
         let mut next = self.with_replayable_actions();
@@ -133,7 +137,7 @@ impl Playground {
         next
     }
 
-    /// The same with a slider at another position. A preset's W and R follow N, unless the visitor has set others.
+    /// Moves a slider. A preset's W and R follow N, unless the user has set others.
     #[must_use]
     pub fn with_slider(&self, parameter: Parameter, position: u32) -> Self {
         let mut setup = self.setup.with_slider(parameter, position);
@@ -141,25 +145,23 @@ impl Playground {
         let preset_mode = self.preset_setup(self.setup.n).map(|preset| preset.mode);
         if parameter == Parameter::Write
             && setup.w > 1
-            && [preset_mode, Some(self.setup.mode)] == [Some(Mode::SemiSync); 2]
+            && self.setup.mode == Mode::SemiSync
+            && preset_mode == Some(Mode::SemiSync)
         {
             setup.mode = Mode::SemiSync;
         }
         let follows_preset = |preset: &Setup| {
-            // With fewer copies, the visitor's W can become the preset's own, whose mode may then be another.
+            // With fewer replicas, the user's W can become the preset's own, whose mode may then be another.
             let meets_preset =
                 preset_mode == Some(self.setup.mode) && (preset.w, preset.r) == (setup.w, setup.r);
             parameter == Parameter::Copies
                 && (meets_preset || self.preset_setup(self.setup.n) == Some(self.setup))
         };
-        self.with_setup(
-            self.preset_setup(setup.n)
-                .filter(follows_preset)
-                .unwrap_or(setup),
-        )
+        let preset = self.preset_setup(setup.n).filter(follows_preset);
+        self.with_setup(preset.unwrap_or(setup))
     }
 
-    /// The same with another seed.
+    /// Replaces the seed.
     #[must_use]
     pub fn with_seed(&self, seed: u64) -> Self {
         Playground {
@@ -168,7 +170,7 @@ impl Playground {
         }
     }
 
-    /// Whether the visitor has changed nothing but the activity.
+    /// Whether the user has changed nothing but the activity.
     pub fn is_untouched(&self) -> bool {
         let untouched = Playground {
             activity: self.activity,
@@ -177,7 +179,7 @@ impl Playground {
         *self == untouched
     }
 
-    /// Its run, with the cursor at the end.
+    /// Simulates the playground's scenario to its end.
     pub fn run(&self) -> Box<dyn Run> {
         run_to_end(Arc::new(self.scenario()), self.seed)
     }

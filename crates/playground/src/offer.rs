@@ -1,6 +1,6 @@
-//! The one change that the **Try** button offers, in the playground and in stories.
+//! Chooses the remedy that the **Try** button offers for an anomaly, in the playground and in stories (hand-written scenarios).
 //!
-//! The playground prefers a fix that the core guarantees, since any other might fail under the next seed. Otherwise the search for
+//! The playground prefers a fix that is guaranteed to work, since any other might fail under the next seed. Otherwise the search for
 //! fixes decides, with a small budget. The whole search takes seconds, and is one click further.
 
 use std::sync::Arc;
@@ -40,7 +40,7 @@ pub enum Harm {
     LostWrite,
 }
 
-/// What to try against it.
+/// What to try against a [`Harm`].
 #[derive(Clone, Debug, PartialEq)]
 pub enum Remedy {
     /// Other settings.
@@ -58,13 +58,14 @@ pub fn offer(
 ) -> Option<Remedy> {
     let traffic = playground.filter(|playground| playground.activity == Activity::Live);
     let Harm::Violation(promise) = harm else {
-        // No way of reading brings a write back.
+        // No read policy brings a lost write back, so only another mode can help.
         let payment = traffic.map(|traffic| traffic.payment_in(traffic.last_fault()));
         return safer_mode(payment.as_ref().or(playground)?).map(Remedy::Mode);
     };
     if let Some(traffic) = traffic {
         return fix_for_traffic(traffic, promise).map(Remedy::Fix);
     }
+    // A run that has not ended yet is too long to search.
     run.ended()?;
     // The longer a run is, the fewer of them the search can afford.
     let cost_per_run = run.records().len() as u64;
@@ -72,17 +73,17 @@ pub fn offer(
     if playground.is_none() {
         return run_search().map(Remedy::Fix);
     }
-    // Without a leader in office, the cluster needs a repair, and not another setting.
+    // While there is no leader, the cluster needs a repair, and not another setting.
     if lacks_leader(run, index) {
         return None;
     }
-    let candidates = in_real_system(run.scenario(), promise, fixes::candidates_in(run, promise));
+    let candidates = supported_fixes(run.scenario(), promise, fixes::candidates_in(run, promise));
     let fix = guaranteed_for_payment(run, promise, candidates).or_else(run_search);
     fix.map(Remedy::Fix)
 }
 
-/// With a preset, only fixes that the real system has are candidates.
-fn in_real_system(round: &Scenario, promise: Promise, mut candidates: Vec<Fix>) -> Vec<Fix> {
+/// If the round uses the preset of a real database, keeps only the fixes which that database supports.
+fn supported_fixes(round: &Scenario, promise: Promise, mut candidates: Vec<Fix>) -> Vec<Fix> {
     let system = RealSystem::of(round).keeping(promise);
     candidates.retain(|fix| system.lacking(fix).is_none());
     candidates
@@ -103,7 +104,7 @@ fn guaranteed_for_payment(run: &dyn Run, promise: Promise, candidates: Vec<Fix>)
 fn fix_for_traffic(playground: &Playground, promise: Promise) -> Option<Fix> {
     let lane = READ_PROMISES.iter().position(|other| *other == promise)?;
     let round = playground.round_without_faults().scenario;
-    let mut candidates = in_real_system(&round, promise, fixes::candidates(&round, promise));
+    let mut candidates = supported_fixes(&round, promise, fixes::candidates(&round, promise));
     let rank = |fix: &Fix| {
         let mut textbook = TEXTBOOK_FIXES.iter();
         textbook.position(|entry| *entry == (promise, &*fix.id))
@@ -131,10 +132,11 @@ fn safer_mode(playground: &Playground) -> Option<Mode> {
     let current = playground.setup.mode;
     let cost = |mode: Mode| {
         let other = playground.in_mode(mode);
-        let here = other.result()?;
+        let result = other.result()?;
         let after_crash = other.payment_in(Situation::LeaderCrashes).result()?;
-        let may_be_luck = matches!(here.ending, Ending::Safe | Ending::Both) && !here.is_guaranteed;
-        let is_safer = !here.ending.is_harm() && !may_be_luck && after_crash.is_guaranteed;
+        let may_be_luck =
+            matches!(result.ending, Ending::Safe | Ending::Both) && !result.is_guaranteed;
+        let is_safer = !result.ending.is_harm() && !may_be_luck && after_crash.is_guaranteed;
         is_safer.then_some((mode.kind() != current.kind(), after_crash.wait_us))
     };
     Mode::ALL

@@ -1,4 +1,5 @@
-//! A round as a saved picture: its settings, the playground's captions, and the cards of live traffic.
+//! What an exported picture of the playground shows: which moment or time span of the run, and which settings, caption and cards.
+//! A *round* is one generated scenario: either one payment, or live traffic that begins with a warm-up.
 
 use std::cell::{Ref, RefCell};
 use std::sync::Arc;
@@ -23,8 +24,8 @@ use text::tr;
 
 use crate::caption::with_arrangement;
 use crate::live::{self, Requests, WARM_UP};
+use crate::records::{is_fault, is_repair};
 use crate::scenario::detection_us;
-use crate::status::{is_fault, is_repair};
 use crate::{
     Activity, Card, ExtraSource, Parameter, Playground, RateCache, Selection, Situation, Standing,
     Status, start_of,
@@ -32,65 +33,61 @@ use crate::{
 
 /// How long a moving picture of live traffic plays, in milliseconds.
 const LOOP_MS: f64 = 10_000.0;
-/// How long after an event the picture has room for it and its labels, in microseconds.
+/// How long after an event the scrolling picture shows it with all its labels.
 const AFTER_EVENT_US: u64 = 600_000;
 /// How long before a fault a moving picture begins, in microseconds.
 const BEFORE_FAULT_US: u64 = 700_000;
-/// The height of a card, and the size of its type.
-const CARD_H: u32 = 62;
-const TYPE: f64 = 13.0;
-/// The room between two cards, and around their words.
+const CARD_HEIGHT: u32 = 62;
+const FONT_SIZE: f64 = 13.0;
+/// The space between two cards, and around their text.
 const GAP: f64 = 8.0;
 
-/// What stands around the stage in the pictures of one round.
+/// Supplies the settings, the caption and the cards around each exported frame of one round.
 pub struct RoundSurround {
     playground: Playground,
     selection: Selection,
     /// Each frame adds the rates of the faults that are in force in it.
     rates: RefCell<RateCache>,
-    /// A payment once more. Its captions need a cursor of their own.
+    /// For a payment, a second simulation of it, because its captions need a cursor of their own.
     film: Option<Simulation>,
 }
 
 impl Playground {
-    /// Its mode, sliders, situation and fixes on one line.
+    /// The mode, sliders, situation and fixes on one line.
     pub fn settings_line(&self) -> String {
         self.settings_without(&[])
     }
 
-    /// Its settings on one line, without those sliders that a chart varies.
+    /// The settings on one line, without the sliders that a chart varies.
     pub(crate) fn settings_without(&self, varied: &[Parameter]) -> String {
         let setup = self.setup;
-        let sliders = Parameter::ALL.into_iter().filter(|it| !varied.contains(it));
-        let sliders = sliders.map(|slider| match slider {
-            Parameter::Copies => format!("N = {}", setup.n),
-            Parameter::Write => format!("W = {}", setup.w),
-            Parameter::Read => format!("R = {}", setup.r),
-            Parameter::Lag => tr!("Lag {value} ms", value = setup.lag_ms),
-        });
-        let situation = Some(self.situation()).filter(|it| *it != Situation::NothingFails);
+        let mut line = setup.mode.name().to_owned();
+        let mut append = |next: &str| line = tr!("{one} · {next}", one = line);
+        for slider in Parameter::ALL {
+            match slider {
+                _ if varied.contains(&slider) => {}
+                Parameter::Copies => append(&format!("N = {}", setup.n)),
+                Parameter::Write => append(&format!("W = {}", setup.w)),
+                Parameter::Read => append(&format!("R = {}", setup.r)),
+                Parameter::Lag => append(&tr!("Lag {value} ms", value = setup.lag_ms)),
+            }
+        }
+        if self.situation() != Situation::NothingFails {
+            append(self.situation().name(setup.mode));
+        }
         let statuses = self.round_without_faults().extra_statuses;
-        let in_force = self
-            .extras
-            .iter()
-            .zip(statuses)
-            .filter(|(_, it)| it.is_on());
-        let extras = in_force.map(|(extra, _)| match extra.source {
-            ExtraSource::Settings => tr!("Your other setting"),
-            _ => tr(&extra.name),
-        });
-        let names = situation
-            .map(|it| it.name(setup.mode))
-            .into_iter()
-            .chain(extras);
-        let all = sliders.chain(names.map(str::to_owned));
-        all.fold(setup.mode.name().to_owned(), |one, next| {
-            tr!("{one} · {next}")
-        })
+        for (extra, status) in self.extras.iter().zip(statuses) {
+            match extra.source {
+                _ if !status.is_on() => {}
+                ExtraSource::Settings => append(tr!("Your other setting")),
+                _ => append(tr(&extra.name)),
+            }
+        }
+        line
     }
 }
 
-/// The moment that stands for a round that is known to its end: the result of a payment. In live traffic, it shows what the last
+/// The moment that best represents a fully simulated round. For a payment, that is its result. In live traffic, it shows what the last
 /// fault has done, or else the first violation of the chosen promise.
 pub fn key_moment(run: &dyn Run, selection: &Selection) -> SimTime {
     let at = match (Episode::of(run), last_fault(run)) {
@@ -132,7 +129,7 @@ fn first_wrong_read(run: &dyn Run, promise: Promise) -> Option<SimTime> {
     Some(times.find(|at| *at >= WARM_UP)?.after_us(AFTER_EVENT_US))
 }
 
-/// The span of a round's moving picture, of which one end or both may be given: a payment whole, or a loop of live traffic
+/// The time span of an animation, of which one end or both may be given. By default, it is a whole payment, or a loop of live traffic
 /// that begins after its warm-up, and just before its last fault.
 pub fn moving_span(run: &dyn Run, from: Option<SimTime>, to: Option<SimTime>) -> Window {
     let (start, end) = (start_of(run.scenario()), run.scenario().limits.time);
@@ -142,8 +139,8 @@ pub fn moving_span(run: &dyn Run, from: Option<SimTime>, to: Option<SimTime>) ->
     }
     let loop_us = Pacing::of(run).moment(LOOP_MS).0;
     let fault = last_fault(run).map(|fault| SimTime(fault.at.0.saturating_sub(BEFORE_FAULT_US)));
-    let usual_from = fault.map_or(start, |at| at.max(start));
-    let to = to.unwrap_or(from.unwrap_or(usual_from).after_us(loop_us).min(end));
+    let default_from = fault.map_or(start, |at| at.max(start));
+    let to = to.unwrap_or(from.unwrap_or(default_from).after_us(loop_us).min(end));
     let from = from.unwrap_or(SimTime(to.0.saturating_sub(loop_us)).max(start));
     Window::new(from.0, to.0)
 }
@@ -159,7 +156,7 @@ fn is_live(run: &dyn Run) -> bool {
 }
 
 impl RoundSurround {
-    /// That of a playground's run. It measures the rates that `known` still lacks.
+    /// Prepares the export of a playground's run. Rates that `known` lacks are measured when a frame needs them.
     pub fn of(
         playground: &Playground,
         selection: &Selection,
@@ -201,20 +198,16 @@ impl Surround for RoundSurround {
         let (run, index) = (still.run(), still.index());
         if let Some(film) = &self.film {
             film.seek(run.now());
-            let lit = violation_at_cursor(run).map(|number| &run.violations()[number]);
+            let highlighted = violation_at_cursor(run).map(|number| &run.violations()[number]);
             return match narration::figure_caption(run, index) {
                 Some(by_author) => with_arrangement(by_author, run.scenario()),
-                None => crate::caption(film, lit, None),
+                None => crate::caption(film, highlighted, None),
             };
         }
         narration::figure_caption(run, index).unwrap_or_else(|| {
             let status = self.status(still);
-            live::caption(
-                &status,
-                &self.selection,
-                (run, index),
-                &self.rates_for(&status),
-            )
+            let rates = self.rates_for(&status);
+            live::caption(&status, &self.selection, (run, index), &rates)
         })
     }
 
@@ -223,25 +216,17 @@ impl Surround for RoundSurround {
             return 0;
         }
         let (run, index) = (still.run(), still.index());
-        let lit = harms_in_span(run, index);
+        let harms = harms_in_span(run, index);
         let status = self.status(still);
-        let cards = live::cards(
-            &status,
-            &self.selection,
-            run,
-            &self.rates_for(&status),
-            &lit,
-        );
-        let row =
-            Rect::new(area.x, area.y + 0.5 * GAP, area.w, CARD_H.into()).inset(-0.5 * GAP, 0.0);
+        let rates = self.rates_for(&status);
+        let cards = live::cards(&status, &self.selection, run, &rates, &harms);
+        let row = Rect::new(area.x, area.y + 0.5 * GAP, area.w, CARD_HEIGHT.into())
+            .inset(-0.5 * GAP, 0.0);
         for (column, card) in cards.iter().enumerate() {
-            draw_card(
-                card,
-                row.cell(cards.len(), 1, column).inset(0.5 * GAP, 0.0),
-                shapes,
-            );
+            let cell = row.cell(cards.len(), 1, column);
+            draw_card(card, cell.inset(0.5 * GAP, 0.0), shapes);
         }
-        (CARD_H + GAP as u32) * u32::from(!cards.is_empty())
+        (CARD_HEIGHT + GAP as u32) * u32::from(!cards.is_empty())
     }
 }
 
@@ -252,35 +237,34 @@ fn draw_card(card: &Card, area: Rect, shapes: &mut Vec<Shape>) {
         (None, Standing::Guaranteed) => Tone::Ok,
         (None, _) => Tone::Ink,
     };
-    let class = match (card.is_chosen, card.news.is_some()) {
-        (true, true) => "card-ground chosen lit",
-        (true, false) => "card-ground chosen",
-        (false, _) => "card-ground",
+    let class = match card.news {
+        _ if !card.is_chosen => "card-ground",
+        Some(_) => "card-ground chosen lit",
+        None => "card-ground chosen",
     };
     shapes.push(Shape::new(class, Form::Rect(area, GAP)));
-    let room = area.inset(GAP, 0.5 * GAP);
+    let inner = area.inset(GAP, 0.5 * GAP);
     let title = tr(card.promise.title());
     let mut rows = vec![(title.to_owned(), Face::Title, tone)];
-    let news = card.news.as_ref().filter(|_| !card.is_chosen);
-    let detail = news.map_or((&card.rule, Tone::Muted), |news| (news, tone));
-    // A narrow card has no room for the third line, unless that is the news.
-    let rate = lines(&card.rate, Face::Plain, TYPE - 1.0, room.w);
-    let details = lines(detail.0, Face::Plain, TYPE - 1.0, room.w);
-    let (has_both, is_lit) = (rate.len() + details.len() <= 2, news.is_some());
-    if has_both || !is_lit {
+    let (detail, detail_tone, is_news) = match &card.news {
+        Some(news) if !card.is_chosen => (news, tone, true),
+        _ => (&card.rule, Tone::Muted, false),
+    };
+    // If the rate and the detail don't both fit, a recent violation comes before the rate, and the rate before the rule.
+    let rate = lines(&card.rate, Face::Plain, FONT_SIZE - 1.0, inner.w);
+    let detail = lines(detail, Face::Plain, FONT_SIZE - 1.0, inner.w);
+    let fits_both = rate.len() + detail.len() <= 2;
+    if fits_both || !is_news {
         rows.extend(rate.into_iter().map(|line| (line, Face::Plain, tone)));
     }
-    if has_both || is_lit {
-        rows.extend(
-            details
-                .into_iter()
-                .map(|line| (line, Face::Plain, detail.1)),
-        );
+    if fits_both || is_news {
+        let lines = detail.into_iter();
+        rows.extend(lines.map(|line| (line, Face::Plain, detail_tone)));
     }
-    for (row, (words, face, tone)) in rows.iter().take(3).enumerate() {
-        let size = if row == 0 { TYPE } else { TYPE - 1.0 };
-        let at = Point::new(room.x, room.cell(1, 3, row).centre().y + 0.35 * size);
-        let label = Label::new(at, fit(words, *face, size, room.w), *face, size);
+    for (row, (text, face, tone)) in rows.iter().take(3).enumerate() {
+        let size = if row == 0 { FONT_SIZE } else { FONT_SIZE - 1.0 };
+        let at = Point::new(inner.x, inner.cell(1, 3, row).centre().y + 0.35 * size);
+        let label = Label::new(at, fit(text, *face, size, inner.w), *face, size);
         shapes.push(label.toned(*tone).shape());
     }
 }

@@ -1,4 +1,5 @@
-//! A preset has the settings of a real system, such as PostgreSQL. It takes the place of one mode, and the others stay as they are.
+//! Presets in the playground. A preset has the settings of a real system, such as PostgreSQL, and replaces one replication mode.
+//! It is stored as the first [`Extra`]. A [`Setup`] is a mode with N (replicas), the quorum sizes W and R, and the lag.
 //!
 //! A corrected preset gets a new *edition*, as in `etcd@7`. A link that names one keeps it.
 
@@ -13,31 +14,19 @@ use crate::{Extra, ExtraSource, Mode, Parameter, Playground, Setup};
 /// What a preset's settings don't say about its system. `docs/real-systems.md` has the sources.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(crate) struct System {
-    /// Whether it has a leader for each of many partitions. Other systems with one leader have one log.
+    /// Whether the system has a leader for each of many partitions. Other systems with one leader have one log.
     pub(crate) is_partitioned: bool,
-    /// The least and the greatest N that it offers.
-    copies: [u32; 2],
-    /// The greatest W or R that it offers as a number. It may also offer a majority, and all copies.
+    /// The range of N that the system offers.
+    copies_min: u32,
+    copies_max: u32,
+    /// The greatest W or R that it offers as a number. It may also offer a majority, and all replicas.
     quorum_max: u32,
 }
 
-/// The systems that differ from the usual one, by the beginning of their presets' ids.
+/// The systems that differ from the default, by the beginning of their presets' ids.
 const SYSTEMS: [(&str, System); 8] = [
-    (
-        "kafka",
-        System {
-            is_partitioned: true,
-            ..System::USUAL
-        },
-    ),
-    (
-        "dynamodb",
-        System {
-            is_partitioned: true,
-            copies: [3, 3],
-            ..System::USUAL
-        },
-    ),
+    ("kafka", System::PARTITIONED),
+    ("dynamodb", System::DYNAMODB),
     ("mongodb", System::with_copies_max(7)),
     ("mysql-group-replication", System::with_copies_max(9)),
     ("mysql-multi-primary", System::with_copies_max(9)),
@@ -49,19 +38,29 @@ const SYSTEMS: [(&str, System); 8] = [
 impl System {
     pub(crate) const USUAL: System = System {
         is_partitioned: false,
-        copies: [COPIES_MIN, COPIES_MAX],
+        copies_min: COPIES_MIN,
+        copies_max: COPIES_MAX,
         quorum_max: COPIES_MAX,
     };
+    const PARTITIONED: System = System {
+        is_partitioned: true,
+        ..System::USUAL
+    };
+    const DYNAMODB: System = System {
+        copies_min: 3,
+        copies_max: 3,
+        ..System::PARTITIONED
+    };
 
-    /// It has the consistency levels `ONE`, `TWO`, `THREE`, `QUORUM` and `ALL`.
+    /// A system with the consistency levels `ONE`, `TWO`, `THREE`, `QUORUM` and `ALL`.
     const WITH_LEVELS: System = System {
         quorum_max: 3,
         ..System::USUAL
     };
 
-    const fn with_copies_max(most: u32) -> System {
+    const fn with_copies_max(copies_max: u32) -> System {
         System {
-            copies: [COPIES_MIN, most],
+            copies_max,
             ..System::USUAL
         }
     }
@@ -74,7 +73,7 @@ impl System {
     }
 
     fn nearest_copies(self, n: u32) -> u32 {
-        n.clamp(self.copies[0], self.copies[1])
+        n.clamp(self.copies_min, self.copies_max)
     }
 
     fn offers(self, Setup { n, w, r, .. }: Setup) -> bool {
@@ -84,15 +83,15 @@ impl System {
 }
 
 impl Playground {
-    /// The same with this preset in place of any other. The mode and the sliders move to where the real system has them.
+    /// Applies a preset in place of any other. The mode and the sliders move to where the real system has them.
     ///
     /// # Errors
     /// If the scene does not fit that system.
     pub fn with_preset(&self, preset: &Preset) -> Result<Self, ScenarioError> {
         let mut extra = Extra::of_preset(preset);
         // These setups must not depend on the scene or the sliders, or equal settings would compare as different.
-        let usual = Playground::default().scenario_with_only(preset)?;
-        extra.setups = setups_by_copies(&usual);
+        let reference = Playground::default().scenario_with_only(preset)?;
+        extra.setups = setups_by_copies(&reference);
         let n = extra.system.nearest_copies(self.setup.n);
         let setup = self.setup.with_slider(Parameter::Copies, n);
         let scenario = self.with_setup(setup).scenario_with_only(preset)?;
@@ -103,7 +102,7 @@ impl Playground {
         Ok(next)
     }
 
-    /// The same with its preset's settings as single settings, which apply at any mode and sliders. They no longer carry the
+    /// Converts the preset into single settings, which apply at any mode and sliders. They no longer carry the
     /// name of the system.
     #[must_use]
     pub fn with_preset_as_settings(&self) -> Self {
@@ -131,38 +130,34 @@ impl Playground {
         next
     }
 
-    /// Its fault-free scenario with a preset and no other extras. The preset's mode and quorums can be read from that.
+    /// The fault-free scenario with a preset and no other extras. The preset's mode and quorums can be read from that.
     fn scenario_with_only(&self, preset: &Preset) -> Result<Scenario, ScenarioError> {
-        let of_same_kind = Mode::ALL
+        let matching_mode = Mode::ALL
             .into_iter()
             .find(|mode| mode.kind() == preset.kind);
-        let mut base = self.with_setup(self.setup.in_mode(of_same_kind.unwrap_or(Mode::Async)));
+        let mut base = self.with_setup(self.setup.in_mode(matching_mode.unwrap_or(Mode::Async)));
         base.extras.clear();
         preset.applied_to(&base.round_without_faults().scenario)
     }
 
-    /// The mode and the quorums that its preset has with `n` copies. `None` if no preset is tied to a mode.
+    /// The mode and the quorums that the preset has with `n` replicas. `None` if no preset is tied to a mode.
     pub(crate) fn preset_setup(&self, n: u32) -> Option<Setup> {
         // A preset is always the first extra, and no other extra has setups.
-        let own = self
-            .extras
-            .first()?
-            .setups
-            .iter()
-            .find(|setup| setup.n == n)?;
+        let setups = &self.extras.first()?.setups;
+        let setup = setups.iter().find(|setup| setup.n == n)?;
         Some(Setup {
             lag_ms: self.setup.lag_ms,
-            ..*own
+            ..*setup
         })
     }
 
-    /// The mode that its preset belongs to, unless that is the selected one.
+    /// The mode that the preset belongs to, unless that is the selected one.
     pub fn other_mode_of_preset(&self) -> Option<Mode> {
         let mode = self.preset_setup(self.setup.n)?.mode;
         (mode != self.setup.mode).then_some(mode)
     }
 
-    /// Whether its preset is for this mode, and the real system offers these N, W and R.
+    /// Whether the preset is for the selected mode, and the real system offers these N, W and R.
     pub fn fits_preset(&self) -> bool {
         let is_offered = |preset: &Extra| {
             // A quorum within a region is a majority of that region, whatever W and R are.
@@ -173,7 +168,7 @@ impl Playground {
         self.other_mode_of_preset().is_none() && self.extras.first().is_some_and(is_offered)
     }
 
-    /// The name of its preset, if the mode, W and R are still those of the real system.
+    /// The name of the preset, if the mode, W and R are still those of the real system.
     pub(crate) fn preset_name(&self) -> Option<&str> {
         let preset = self.extras.first()?;
         (self.preset_setup(self.setup.n) == Some(self.setup)
@@ -193,14 +188,14 @@ impl Playground {
             .unwrap_or_default();
         [("w", self.setup.w), ("r", self.setup.r)]
             .into_iter()
-            .any(|(name, own)| {
+            .any(|(name, current)| {
                 named_quorum(&newest["protocol"][name], self.setup.n.into())
-                    .is_some_and(|size| size != u64::from(own))
+                    .is_some_and(|size| size != u64::from(current))
             })
     }
 }
 
-/// The setup of a scenario for each number of copies that it allows.
+/// The setup of a scenario for each number of replicas that it allows.
 fn setups_by_copies(scenario: &Scenario) -> Vec<Setup> {
     (COPIES_MIN..=COPIES_MAX)
         .filter_map(|n| Setup::of_resized(scenario, n))

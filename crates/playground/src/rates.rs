@@ -1,4 +1,4 @@
-//! Keeps the rates that a worker has measured, and says what to measure next.
+//! Caches *rates* (statistics of one playground's settings over many seeds), and says which runs a worker should make next.
 
 use std::ops::Range;
 use std::rc::Rc;
@@ -10,22 +10,22 @@ use crate::live::{self, LiveRates};
 use crate::payment::PaymentRates;
 use crate::{Activity, Playground};
 
-/// For how many settings the rates are kept: three tables of all modes, and a chart of twelve copies.
+/// For how many settings the rates are kept: three tables of all modes, and a chart of twelve replicas.
 const CACHED_MAX: usize = 3 * 30 + 12 * 12;
 
 /// How often things go wrong under one set of settings, over many seeds.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub enum Rates {
-    /// Those of one payment.
+    /// The rates of one payment.
     Payment(PaymentRates),
-    /// Those of live traffic.
+    /// The rates of live traffic.
     Live(LiveRates),
 }
 
 /// Runs that a worker makes in one go.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Batch {
-    /// What to run. Its own seed is not used.
+    /// What to run. The seed in it is ignored.
     pub settings: Playground,
     /// One seed for each run.
     pub seeds: Range<u32>,
@@ -69,7 +69,7 @@ impl RateCache {
         }
     }
 
-    /// The same once all seeds are measured.
+    /// The rates of live traffic, once all seeds are measured.
     pub fn complete_live(&self, playground: &Playground) -> Option<&LiveRates> {
         self.live(playground).filter(|rates| rates.is_complete())
     }
@@ -80,12 +80,12 @@ impl RateCache {
         Some(playground.with_lasting_faults().with_seed(seed.into()))
     }
 
-    /// The rates behind the facts of the sliders.
+    /// The rates behind the texts beside the sliders.
     pub(crate) fn of_settings(&self, playground: &Playground) -> Option<&Rates> {
         self.get(&playground.unstaged())
     }
 
-    /// The next runs that the headline, the cards and the facts need. Live traffic compares with the same without faults.
+    /// The next runs that the headline, the cards and the sliders need. Live traffic is also measured without faults, to compare.
     pub fn next_batch(&self, playground: &Playground) -> Option<Batch> {
         let fault_free =
             (playground.activity == Activity::Live).then(|| playground.fault_free_traffic());
@@ -136,7 +136,7 @@ impl RateCache {
 }
 
 impl Playground {
-    /// The settings whose rates stand for it. A staged film and the visitor's actions in a film are timed for one run, so those
+    /// The playground whose rates represent this one. Staged reads and the user's actions in a payment are timed for one run, so those
     /// have the rates of the plain payment.
     pub(crate) fn unstaged(&self) -> Self {
         match self.activity {

@@ -1,5 +1,5 @@
-//! What the author of a figure has chosen to show: some of the controls, of the modes and of the cards. And which
-//! card the author or the visitor has chosen.
+//! Which parts of the playground's UI are shown: the author of an embedded figure can limit its controls, modes and cards.
+//! A *card* reports on one promise (consistency guarantee). The selection also says which card is chosen.
 
 use replication::promise::Promise;
 use run_index::READ_PROMISES;
@@ -23,20 +23,20 @@ pub enum Control {
 /// The controls, the modes and the cards that are shown. It never changes a run.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Selection {
-    /// The only controls. Without it, the sidebar is whole.
+    /// The controls that are shown. `None` shows the whole sidebar.
     pub controls: Option<Vec<Control>>,
-    /// The only modes that the buttons and the table of all modes offer. Without it, they offer all.
+    /// The modes that the buttons and the table of all modes offer. `None` offers all.
     pub modes: Option<Vec<Mode>>,
     /// The only values that the menus of [other settings](Control::Setting) offer.
     pub menu_choices: Vec<String>,
-    /// The only promises that have a card in live traffic. Without it, all three have one.
+    /// The promises that have a card in live traffic. With `None`, all three have one.
     pub lanes: Option<Vec<Promise>>,
     /// The promise that somebody has chosen. See [`Self::chosen`].
     pub promise: Option<Promise>,
 }
 
 impl Control {
-    /// Those of the whole sidebar, in the order of the screen.
+    /// The controls of the whole sidebar, in the order of the screen.
     pub const USUAL: [Control; 6] = [
         Control::Mode,
         Control::Slider(Parameter::Copies),
@@ -46,7 +46,7 @@ impl Control {
         Control::WhatIf,
     ];
 
-    /// Its name on the screen.
+    /// The name on the screen.
     pub fn name(&self) -> &str {
         match self {
             Control::Mode => tr!(context: "of replication", "Mode"),
@@ -58,7 +58,7 @@ impl Control {
 }
 
 impl Selection {
-    /// Whether one of the [usual](Control::USUAL) controls is shown.
+    /// Whether one of the [standard](Control::USUAL) controls is shown.
     pub fn offers(&self, control: &Control) -> bool {
         self.controls
             .as_ref()
@@ -95,7 +95,7 @@ impl Selection {
         self.promise.or_else(first).unwrap_or(READ_PROMISES[0])
     }
 
-    /// The same with one of the usual controls shown or hidden.
+    /// Shows or hides one of the standard controls.
     #[must_use]
     pub fn toggling_control(&self, control: &Control) -> Self {
         Selection {
@@ -104,7 +104,7 @@ impl Selection {
         }
     }
 
-    /// The same with a card shown or hidden.
+    /// Shows or hides a promise's card.
     #[must_use]
     pub fn toggling_lane(&self, promise: Promise) -> Self {
         Selection {
@@ -117,12 +117,12 @@ impl Selection {
     }
 }
 
-/// A choice with one item more or less. `None` stands for all the usual ones.
-fn toggled<T: Clone + PartialEq>(chosen: Option<&[T]>, usual: &[T], item: &T) -> Option<Vec<T>> {
-    let chosen = chosen.unwrap_or(usual);
-    let kept = usual
+/// Adds `item` to a subset of `all`, or removes it. `None` stands for `all`. Chosen items that `all` lacks stay at the end.
+fn toggled<T: Clone + PartialEq>(chosen: Option<&[T]>, all: &[T], item: &T) -> Option<Vec<T>> {
+    let chosen = chosen.unwrap_or(all);
+    let kept = all
         .iter()
         .filter(|each| chosen.contains(each) != (*each == item));
-    let others = chosen.iter().filter(|each| !usual.contains(each));
-    Some(Vec::from_iter(kept.chain(others).cloned())).filter(|next| next != usual)
+    let others = chosen.iter().filter(|each| !all.contains(each));
+    Some(Vec::from_iter(kept.chain(others).cloned())).filter(|next| next != all)
 }

@@ -1,18 +1,18 @@
-//! The modes and the four sliders, and how each follows the others.
+//! The playground's replication modes and its four sliders (N, W, R and the lag), and how a change of one adjusts the others.
 
 use replication::protocol::write_wait::write_quorum;
-use replication::scenario::{Ack, MemberWait, ProtocolKind, Scenario};
+use replication::scenario::{Ack, MemberWait, ProtocolKind, QuorumScope, Scenario};
 use text::{tr, trn};
 
 /// The positions of the slider for the lag, in milliseconds.
 const LAGS_MS: [u32; 19] = [
     5, 10, 20, 40, 60, 80, 120, 160, 240, 320, 400, 500, 640, 800, 1000, 1500, 2000, 3000, 5000,
 ];
-/// With a single copy, W and R would have nothing to choose from.
+/// With a single replica, W and R would have nothing to choose from.
 pub(crate) const COPIES_MIN: u32 = 2;
 pub(crate) const COPIES_MAX: u32 = 12;
 
-/// When a write is "done", and who says so.
+/// The replication mode: who acknowledges a write, and after waiting for whom.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Mode {
     /// One leader, which waits for nobody.
@@ -32,13 +32,13 @@ pub enum Mode {
 /// One of the sliders.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Parameter {
-    /// N: how many copies there are.
+    /// N: how many replicas there are.
     Copies,
-    /// W: how many copies have a write when it is "done".
+    /// W: how many replicas have a write when it is acknowledged.
     Write,
-    /// R: how many copies a read hears from.
+    /// R: how many replicas a read hears from.
     Read,
-    /// How long a write usually takes to reach another copy.
+    /// How long a write usually takes to reach another replica.
     Lag,
 }
 
@@ -47,18 +47,18 @@ pub enum Parameter {
 pub struct Setup {
     /// The mode.
     pub mode: Mode,
-    /// N.
+    /// The number of replicas.
     pub n: u32,
-    /// W. A leader counts as one of the copies.
+    /// The write quorum. A leader counts as one of the replicas.
     pub w: u32,
-    /// R.
+    /// The read quorum.
     pub r: u32,
     /// The median lag.
     pub lag_ms: u32,
 }
 
 impl Mode {
-    /// The modes that the visitor can choose, in the order of the screen.
+    /// The modes that the user can choose, in the order of the screen.
     pub const ALL: [Mode; 6] = [
         Mode::Async,
         Mode::SemiSync,
@@ -68,7 +68,7 @@ impl Mode {
         Mode::MultiLeader,
     ];
 
-    /// Its name on the screen.
+    /// The name on the screen.
     pub fn name(self) -> &'static str {
         match self {
             Mode::Async => tr!(context: "mode of replication", "Async"),
@@ -80,7 +80,7 @@ impl Mode {
         }
     }
 
-    /// Its kind of replication, as files name it.
+    /// The kind of replication, as scenario files name it.
     pub fn kind(self) -> &'static str {
         match self {
             Mode::Leaderless => "leaderless",
@@ -91,7 +91,7 @@ impl Mode {
 }
 
 impl Parameter {
-    /// All of them, in the order of the screen.
+    /// All sliders, in the order of the screen.
     pub const ALL: [Parameter; 4] = [
         Parameter::Copies,
         Parameter::Write,
@@ -99,7 +99,7 @@ impl Parameter {
         Parameter::Lag,
     ];
 
-    /// Its name on the screen.
+    /// The name on the screen.
     pub fn name(self) -> &'static str {
         match self {
             Parameter::Copies => tr!("Copies N"),
@@ -109,7 +109,7 @@ impl Parameter {
         }
     }
 
-    /// What it means, for whoever asks.
+    /// A one-line explanation of the slider.
     pub fn meaning(self) -> &'static str {
         match self {
             Parameter::Copies => tr!("How many copies of the data there are"),
@@ -130,16 +130,16 @@ impl Setup {
         lag_ms: 320,
     };
 
-    /// The setup of a round.
+    /// Derives the mode and the sliders from a scenario.
     pub fn of(round: &Scenario) -> Setup {
         let (settings, structure) = (&round.settings, &round.structure);
-        // Without a leader, there may be other nodes besides the copies.
+        // Without a leader, there may be other nodes besides the replicas.
         let n = u32::from(match structure.kind {
             ProtocolKind::Leaderless => structure.copies,
             _ => structure.nodes,
         });
         let mut w = u32::from(write_quorum(round));
-        // Such a group soon goes on without a silent member, so it promises only a majority.
+        // A group that waits only briefly for a silent member promises only a majority.
         let has_quorum = settings.ack == Ack::Quorum || structure.kind == ProtocolKind::MultiLeader;
         if has_quorum && round.settings.options.waits_for_members == MemberWait::Briefly {
             w = w.min(majority(n));
@@ -205,7 +205,7 @@ impl Setup {
         }
     }
 
-    /// The value of a slider, in words.
+    /// The value of a slider as text.
     pub fn written(self, parameter: Parameter) -> String {
         match parameter {
             Parameter::Lag => format!("{} ms", self.lag_ms),
@@ -213,7 +213,7 @@ impl Setup {
         }
     }
 
-    /// The same copies and the same lag in another mode.
+    /// Switches to another mode with that mode's W and R. N and the lag stay.
     #[must_use]
     pub fn in_mode(self, mode: Mode) -> Setup {
         let (w, r) = match mode {
@@ -230,12 +230,12 @@ impl Setup {
     /// The setup with a slider at another position. If the mode has no such value, the mode follows the slider.
     #[must_use]
     pub fn with_slider(self, parameter: Parameter, position: u32) -> Setup {
-        let [first, now, last] = self.slider_range(parameter);
+        let [first, current, last] = self.slider_range(parameter);
         let position = position.clamp(first, last);
         let mut next = self;
         match parameter {
             Parameter::Lag => next.lag_ms = LAGS_MS[position as usize],
-            _ if position == now => {}
+            _ if position == current => {}
             Parameter::Copies => {
                 next.n = position;
                 next.r = self.r.min(position);
@@ -273,7 +273,16 @@ impl Setup {
     }
 }
 
-/// The most of `n` that are no majority. Of two, neither side has one.
+/// Whether W + R > N. `None` if there is a leader, or if sloppy or regional quorums count otherwise.
+pub(crate) fn quorums_overlap(round: &Scenario) -> Option<bool> {
+    let settings = &round.settings;
+    let is_plain = round.structure.kind == ProtocolKind::Leaderless
+        && !settings.sloppy
+        && [settings.write_quorum, settings.read_quorum] == [QuorumScope::All; 2];
+    is_plain.then(|| settings.overlap(&round.structure))
+}
+
+/// The largest minority of `n`, but at least one: if two replicas are split, neither side has a majority.
 pub(crate) fn minority(n: u32) -> u32 {
     ((n - 1) / 2).max(1)
 }

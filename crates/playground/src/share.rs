@@ -1,4 +1,4 @@
-//! The two statistics behind the rates: a share, and a median.
+//! Two small statistics over many runs: a proportion ([`Share`]), and the median of some durations.
 
 use replication::measure::outage::Outages;
 use replication::primitives::time::SimTime;
@@ -27,7 +27,7 @@ impl Share {
         self.whole += other.whole;
     }
 
-    /// Whether it is smaller than another share by more than chance explains: over two standard errors.
+    /// Whether this share is smaller than another by more than chance explains: over two standard errors.
     pub(crate) fn is_clearly_below(self, other: Share) -> bool {
         let rate = |share: Share| f64::from(share.part) / f64::from(share.whole);
         let variance = |share: Share| rate(share) * (1.0 - rate(share)) / f64::from(share.whole);
@@ -35,14 +35,14 @@ impl Share {
         gap > 0.0 && gap * gap > 4.0 * (variance(self) + variance(other))
     }
 
-    /// As "16 %" or "0.2 %". It is "0 %" only if the part is none, and `None` if the whole is.
+    /// Formats the share, as "16 %" or "0.2 %". The result is "0 %" only if `part` is 0, and `None` if `whole` is.
     pub fn percent(self) -> Option<String> {
         let ppm = (u64::from(self.part) * 1_000_000).checked_div(self.whole.into())?;
         // Below 1 %, it has one decimal.
         let step = if ppm < 9_500 { 1_000 } else { 10_000 };
         let rounded = (ppm + step / 2) / step * step;
-        let least = if self.part > 0 { step } else { 0 };
-        Some(text::number::percent(rounded.max(least)))
+        let min_ppm = if self.part > 0 { step } else { 0 };
+        Some(text::number::percent(rounded.max(min_ppm)))
     }
 }
 

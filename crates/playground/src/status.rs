@@ -1,22 +1,25 @@
-//! What is true at the cursor of a round. The headline, the cards, the facts, the table of modes and the buttons all ask here.
+//! The state of the playground's run at the cursor (the playback position): active faults, leadership, violations and failed requests.
 //!
-//! The [`Playground`] says what was chosen for the whole round, and the [`Status`] what of it has happened.
+//! The [`Playground`] says what was chosen for the whole round (one generated scenario), and the [`Status`] what of it has happened.
+//! The headline, the cards, the sliders' texts, the table of modes and the buttons all read it.
 
 use playback::episode::ALICE;
 use playback::violations::violation_time;
 use replication::primitives::time::SimTime;
 use replication::promise::Promise;
 use replication::run::Run;
-use replication::trace::{Kind, Record};
+use replication::trace::Kind;
 use run_index::{Leadership, READ_PROMISES, Request, RequestIndex};
 use scene::SceneIndex;
+use scene::traffic::is_drawn_read;
 
-use crate::live::{Breaks, EARLIER_FAULTS_MS, REPEATED_FAULTS, WARM_UP};
+use crate::live_times::{EARLIER_FAULTS_MS, FIRST_IN_SIGHT, REPEATED_FAULTS, WARM_UP};
+use crate::records::{is_fault, is_fault_or_repair};
 use crate::scenario::detection_us;
 use crate::{Activity, Injection, Playground, Situation, TimedAction};
 
 /// For how long the result of a fault stays in the headline, in microseconds. At the usual speed, that is twelve seconds.
-const NEWS_US: u64 = 4_000_000;
+const RECENT_FAULT_US: u64 = 4_000_000;
 
 /// The state of a round at its cursor.
 #[derive(Clone, Debug, PartialEq)]
@@ -27,28 +30,37 @@ pub struct Status {
     pub chosen: Option<Situation>,
     /// The next situation, while none is in force.
     pub coming: Option<ComingFault>,
-    /// Whether one of the visitor's own faults has yet to strike.
+    /// Whether one of the user's own faults has yet to strike.
     pub has_coming_action: bool,
     /// Whether the round has just taken the place of an earlier one.
     pub is_new_round: bool,
     /// Who leads.
     pub leadership: Leadership,
-    /// Whether a copy is down.
+    /// Whether a replica is down.
     pub has_copy_down: bool,
     /// When the last fault or repair happened.
     pub changed_at: Option<SimTime>,
-    /// Whether the system may not have got over that yet. The rates leave this time out, so they are predictions in it.
+    /// Whether the system may still be recovering from that. The rates leave this time out, so during it they are predictions.
     pub is_recovering: bool,
     /// Whether that recovery or a loss was so recent that it matters more than the chosen promise.
     pub is_fault_news: bool,
-    /// The violations that prove a write lost. A repair does not take them back.
+    /// The indices of the violations that prove a write lost. A repair does not take them back.
     pub losses: Vec<usize>,
     /// Whether one of them has come since the last fault.
     pub has_new_loss: bool,
-    /// The violations of each promise of [`PICTURED`].
+    /// The violations of each of the [`READ_PROMISES`].
     pub breaks: [Breaks; 3],
     /// How the requests have fared since the last fault or repair.
     pub service: Service,
+}
+
+/// The violations of one promise in a round.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Breaks {
+    /// When the promise's picture last showed a violation.
+    pub last: Option<SimTime>,
+    /// Whether there is any violation, for any client, as far as the round is simulated.
+    pub has_any: bool,
 }
 
 /// A situation of live traffic that has yet to strike.
@@ -63,9 +75,9 @@ pub struct ComingFault {
 /// The results of the last requests. `None` if there was none since the last fault or repair.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Service {
-    /// That of Alice's last write.
+    /// The result of Alice's last write.
     pub write: Option<Attempt>,
-    /// That of anybody's last read.
+    /// The result of anybody's last read.
     pub read: Option<Attempt>,
     /// Whether a write of Alice is acknowledged later in this round, as far as that is simulated.
     pub has_later_write: bool,
@@ -74,17 +86,17 @@ pub struct Service {
 /// The result of a request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Attempt {
-    /// It was answered.
+    /// The request was answered.
     Succeeded,
-    /// It was rejected, or timed out.
+    /// The request was rejected, or timed out.
     Failed,
 }
 
 impl Status {
-    /// That at the cursor of a playground's run.
+    /// Computes the status at the cursor of a playground's run.
     pub fn at(playground: &Playground, run: &dyn Run, index: &SceneIndex) -> Self {
         let past = &run.records()[..run.happened()];
-        let change = past.iter().rfind(|record| is_change(record));
+        let change = past.iter().rfind(|record| is_fault_or_repair(record));
         let mut status = Status {
             settings: playground.clone(),
             chosen: playground.chosen_payment(),
@@ -98,7 +110,7 @@ impl Status {
             is_fault_news: false,
             losses: Vec::new(),
             has_new_loss: false,
-            breaks: READ_PROMISES.map(|promise| Breaks::of(run, promise)),
+            breaks: READ_PROMISES.map(|promise| Breaks::at_cursor(run, promise)),
             service: Service::default(),
         };
         if playground.activity == Activity::Live {
@@ -106,23 +118,20 @@ impl Status {
             status.is_new_round = playground.seed != Playground::default().seed
                 && WARM_UP < run.now()
                 && run.now() < REPEATED_FAULTS;
-            status.service = Service::since(
-                status.changed_at.unwrap_or_default(),
-                run.now(),
-                &index.requests,
-            );
+            let changed_at = status.changed_at.unwrap_or_default();
+            status.service = Service::since(changed_at, run.now(), &index.requests);
             let detection_us = detection_us(run.scenario(), status.settings.situation());
             let recovered = status.changed_at.map(|at| at.after_us(detection_us));
             status.is_recovering = recovered.is_some_and(|at| run.now() < at);
-            status.note_losses(run);
+            status.collect_losses(run);
             let last_loss = status.losses.last().map(|loss| violation_time(run, *loss));
-            status.is_fault_news =
-                (recovered.max(last_loss)).is_none_or(|at| run.now() < at.after_us(NEWS_US));
+            status.is_fault_news = (recovered.max(last_loss))
+                .is_none_or(|at| run.now() < at.after_us(RECENT_FAULT_US));
         }
         status
     }
 
-    /// The situation that the other activity meets, if the visitor switches to it now.
+    /// The situation that the other activity meets, if the user switches to it now.
     pub fn situation(&self) -> Situation {
         self.chosen.unwrap_or(self.settings.situation())
     }
@@ -142,7 +151,7 @@ impl Status {
         settings.actions.retain(is_past);
         let mut injections = settings.injections.iter().copied();
         let next = injections.find(|injection| 1000 * injection.from_ms > now_us);
-        // A crash waits for a "done", so the situation after it may come first.
+        // A crash waits for an acknowledgement, so the situation after it may come first.
         let strikes = |next: &Injection| {
             injections.next().is_none_or(|after| {
                 let span = 1000 * next.from_ms..1000 * after.from_ms;
@@ -166,7 +175,7 @@ impl Status {
                     (since_us..until_us).contains(&record.at.0)
                         && matches!(record.kind, Kind::Crashed { disk_lost, .. } if disk_lost)
                 });
-                // Under a slider, the run is not simulated as far as the crash.
+                // While a slider is dragged, the run is not simulated as far as the crash.
                 awaits_crash = crash.map_or(run.ended().is_none(), |crash| {
                     crash.seq.index() >= run.happened()
                 });
@@ -193,7 +202,7 @@ impl Status {
         *settings = settings.with_lasting_faults();
     }
 
-    fn note_losses(&mut self, run: &dyn Run) {
+    fn collect_losses(&mut self, run: &dyn Run) {
         let past = &run.records()[..run.happened()];
         let last_fault = past.iter().rposition(is_fault).unwrap_or(0);
         for (index, violation) in run.violations().iter().enumerate() {
@@ -201,6 +210,23 @@ impl Status {
                 self.losses.push(index);
                 self.has_new_loss |= violation.at.index() >= last_fault;
             }
+        }
+    }
+}
+
+impl Breaks {
+    fn at_cursor(run: &dyn Run, promise: Promise) -> Self {
+        let all = run.violations().iter().enumerate();
+        let mut violations = all.filter(|(_, violation)| violation.promise == promise);
+        let has_any = violations.clone().next().is_some();
+        let is_film = Activity::of(run.scenario()) != Some(Activity::Live);
+        let last = violations.rfind(|(_, violation)| {
+            violation.at.index() < run.happened() && (is_film || is_drawn_read(run, violation))
+        });
+        let last = last.map(|(index, _)| violation_time(run, index));
+        Breaks {
+            last: last.filter(|at| is_film || *at >= FIRST_IN_SIGHT),
+            has_any,
         }
     }
 }
@@ -231,23 +257,4 @@ impl Service {
             }),
         }
     }
-}
-
-/// Whether a copy crashes, or a link is cut.
-pub(crate) fn is_fault(record: &Record) -> bool {
-    matches!(record.kind, Kind::Crashed { .. } | Kind::Cut { .. })
-}
-
-/// Whether a copy restarts, or a link heals.
-pub(crate) fn is_repair(record: &Record) -> bool {
-    matches!(record.kind, Kind::Restarted { .. } | Kind::Healed { .. })
-}
-
-fn is_change(record: &Record) -> bool {
-    is_fault(record)
-        || is_repair(record)
-        || matches!(
-            record.kind,
-            Kind::Paused { .. } | Kind::Resumed { .. } | Kind::Slowed { .. }
-        )
 }

@@ -1,20 +1,20 @@
-//! A mode's result over many seeds, in a few words.
+//! The content of one cell in the table "All modes": a replication mode's result over many seeds, in a few words.
 
 use narration::quantity::wait_words;
 use text::tr;
 
-/// What a cell of All modes says.
+/// The sign, the colour and the text of a cell.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Summary {
-    /// The class of its colour.
+    /// The CSS class of the colour.
     pub tone: &'static str,
-    /// ✓ if it is guaranteed, (✓) if no run went wrong, ✗ for harm, and ‖ for a failed request.
+    /// ✓ if the result is guaranteed, (✓) if no run went wrong, ✗ for harm, and ‖ for a failed request.
     pub sign: &'static str,
     /// As "fresh" or "stale in 64 %".
     pub words: String,
-    /// The same without the need for the sign.
+    /// The result as text that needs no sign, for [`Self::description`].
     pub(crate) spoken: String,
-    /// What stands below the result.
+    /// The line below the result.
     pub detail: Option<Detail>,
 }
 
@@ -47,7 +47,7 @@ impl Summary {
     }
 }
 
-/// A number with its unit, which a narrow cell must not wrap.
+/// Joins a number and its unit with a no-break space, so that a narrow cell does not wrap them.
 pub(crate) fn unbroken(quantity: &str) -> String {
     quantity.replace(' ', "\u{a0}")
 }

@@ -1,4 +1,5 @@
-//! All modes in all situations. Each cell is a result over many seeds.
+//! The table "All modes": a column for each replication mode, and a row for each [`Situation`] (fault).
+//! Each cell is a result over many seeds.
 
 use narration::quantity::{listed, wait_words};
 use replication::fixes::RealSystem;
@@ -13,7 +14,7 @@ use crate::{
     Activity, Batch, Cell, Detail, Mode, Playground, Question, RateCache, Situation, Summary,
 };
 
-/// The table for the visitor's activity, sliders and extras. Its results come from a [`RateCache`].
+/// The table for the user's activity, sliders and extras. Its results come from a [`RateCache`].
 pub struct ModeTable {
     /// What the clients do in each cell.
     pub activity: Activity,
@@ -27,11 +28,11 @@ pub struct ModeTable {
 pub struct Column {
     /// The name of the mode, or of the preset that takes its place.
     pub name: String,
-    /// Whether it is that of a preset.
+    /// Whether a preset takes the mode's place.
     pub is_preset: bool,
-    /// Its settings while nothing fails.
+    /// The column's settings while nothing fails.
     pub playground: Playground,
-    /// Where reads go, unless to any copy.
+    /// Where reads go, unless to any replica.
     reads: String,
     /// How a payment is made if two pay at once.
     operation: &'static str,
@@ -53,7 +54,7 @@ impl ModeTable {
             Column {
                 is_preset: preset.is_some(),
                 name: preset.unwrap_or(mode.name()).to_owned(),
-                reads: reads(&playground.round_without_faults().scenario),
+                reads: describe_reads(&playground.round_without_faults().scenario),
                 operation: if reads_then_writes(run.as_ref()) {
                     tr!("read, then write")
                 } else {
@@ -79,17 +80,16 @@ impl ModeTable {
         situations.iter().find_map(|situation| {
             let row = playground.in_situation(*situation);
             let cells = modes.iter().map(|mode| row.in_mode(*mode));
+            // The note of a payment in a split needs a second case, in which Bob pays too.
             let has_notes =
                 *situation == Situation::NetworkSplits && row.activity != Activity::Live;
-            let notes = cells
-                .clone()
-                .filter(|_| has_notes)
-                .map(|cell| cell.payments_across_split());
-            cells.chain(notes).find_map(|case| cache.batch_for(&case))
+            let notes = has_notes.then(|| cells.clone().map(|cell| cell.payments_across_split()));
+            let mut cases = cells.chain(notes.into_iter().flatten());
+            cases.find_map(|case| cache.batch_for(&case))
         })
     }
 
-    /// What the table shows. `None` until all of it is measured.
+    /// The sentence that sums the table up. `None` until all of it is measured.
     pub fn headline(&self, cache: &RateCache) -> Option<String> {
         let mut winners = Vec::new();
         for column in &self.columns {
@@ -123,7 +123,7 @@ impl Column {
         })
     }
 
-    /// The median wait for "done" while nothing fails.
+    /// The median wait of a write while nothing fails.
     pub fn write_wait_us(&self, cache: &RateCache) -> Option<u64> {
         match self.playground.activity {
             Activity::Payment(_) => cache.payment(&self.playground)?.write_wait_us(),
@@ -131,7 +131,7 @@ impl Column {
         }
     }
 
-    /// The same for a read. Only live traffic measures it.
+    /// The median wait of a read. Only live traffic measures it.
     pub fn read_wait_us(&self, cache: &RateCache) -> Option<u64> {
         cache.complete_live(&self.playground)?.read_wait_us()
     }
@@ -142,7 +142,7 @@ impl Column {
         cell.is_some_and(|cell| cell.tone == Tone::Bad)
     }
 
-    /// Its result in a situation, and a note with the price or the premise of that. The note may be empty.
+    /// The mode's result in a situation, and a note with the price or the premise of that. The note may be empty.
     pub fn cell(&self, situation: Situation, cache: &RateCache) -> Option<(Summary, String)> {
         let cell = self.playground.in_situation(situation);
         if cell.activity == Activity::Live {
@@ -185,7 +185,7 @@ impl Column {
     }
 }
 
-fn reads(round: &Scenario) -> String {
+fn describe_reads(round: &Scenario) -> String {
     match (round.structure.kind, round.settings.reads, round.settings.r) {
         (ProtocolKind::Leaderless, _, r) => trn!(r, "reads {r} copy", "reads {r} copies"),
         (_, ReadPolicy::Any, _) => String::new(),

@@ -1,4 +1,4 @@
-//! The way back from a page that is not a run.
+//! The "Back" link on the pages that show no run, such as the glossary.
 
 use text::tr;
 use yew::prelude::*;
@@ -6,7 +6,7 @@ use yew::prelude::*;
 use crate::app::routing;
 use crate::platform;
 
-/// A link to where the visitor came from: a run, or another file of the site, such as a lesson. Visitors from outside get
+/// A link to where the user came from: a run, or another file of the site, such as a lesson. Users from outside get
 /// the playground.
 pub fn way_back() -> Html {
     let link = match (routing::return_url(), referring_file()) {
@@ -21,7 +21,7 @@ pub fn way_back() -> Html {
     html! { <nav aria-label={tr!(context: "link to the page before", "Back")}>{ link }</nav> }
 }
 
-/// The other file of the site whose link has led here.
+/// The referrer's URL, if it is another file of this site.
 fn referring_file() -> Option<String> {
     let site = platform::site();
     let folder = &site[..site.rfind('/').map_or(0, |slash| slash + 1)];
@@ -29,7 +29,7 @@ fn referring_file() -> Option<String> {
     (referrer.starts_with(folder) && referrer != site).then_some(referrer)
 }
 
-/// The browser's history also knows how far that page was scrolled. A new tab has none.
+/// Goes back through the browser's history, which also restores the scroll position. In a new tab, the link is followed instead.
 fn go_back(click: MouseEvent) {
     let history = web_sys::window().and_then(|window| window.history().ok());
     if let Some(history) = history

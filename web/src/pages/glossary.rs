@@ -12,31 +12,30 @@ use crate::pages::heading;
 use crate::platform;
 use crate::platform::listeners::use_listener;
 
-/// The part of the address that has the query.
-const QUERY: &str = "q";
+/// The URL parameter that has the query.
+const QUERY_PARAM: &str = "q";
 
-/// The page.
 #[component]
 pub fn Glossary() -> Html {
-    let query = use_state_eq(query_in_address);
+    let query = use_state_eq(query_in_url);
 
-    let follows = query.setter();
+    let set_query = query.setter();
     use_listener(web_sys::window, "hashchange", move |_| {
-        follows.set(query_in_address());
+        set_query.set(query_in_url());
     });
-    let asks = query.setter();
-    let ask = Callback::from(move |query: String| {
-        platform::replace_fragment(&platform::fragment().with(QUERY, &encoded(&query)));
-        asks.set(query);
+    let set_query = query.setter();
+    let search = Callback::from(move |query: String| {
+        platform::replace_fragment(&platform::fragment().with(QUERY_PARAM, &encoded(&query)));
+        set_query.set(query);
     });
-    let oninput = ask.reform(|event: InputEvent| platform::changed(&event).unwrap_or_default());
-    let onclick = ask.reform(|_: MouseEvent| {
-        // The button disappears. In the field, the focus would open a phone's keyboard.
+    let oninput = search.reform(|event: InputEvent| platform::changed(&event).unwrap_or_default());
+    let onclick = search.reform(|_: MouseEvent| {
+        // The button disappears, so the focus moves to the page. In the search field, it would open a phone's keyboard.
         platform::go_to(Page::Glossary.name());
         String::new()
     });
     let (found, is_search) = (FoundTerms::of(&query), !query.trim().is_empty());
-    let said = if is_search {
+    let intro = if is_search {
         found.said()
     } else {
         tr!("What the words mean on this page. Some entries also name the words that other systems use.").to_owned()
@@ -48,7 +47,7 @@ pub fn Glossary() -> Html {
             <div role="search">
                 <input type="search" aria-label={tr!("Search for a word")} placeholder={tr!("Search for a word")} autocapitalize="none" spellcheck="false" value={(*query).clone()} {oninput}/>
             </div>
-            <p class="intro" role="status">{ said }</p>
+            <p class="intro" role="status">{ intro }</p>
             if let Some(term) = found.answer { <dl class="answer">{ row(term) }</dl> }
             if !found.others.is_empty() { <dl class="terms">{ for found.others.iter().copied().map(row) }</dl> }
             if is_search { <p><button type="button" {onclick}>{ tr!("All words") }</button></p> }
@@ -56,9 +55,9 @@ pub fn Glossary() -> Html {
     }
 }
 
-fn query_in_address() -> String {
-    let address = platform::fragment();
-    let query = address.part(QUERY).unwrap_or_default();
+fn query_in_url() -> String {
+    let url = platform::fragment();
+    let query = url.part(QUERY_PARAM).unwrap_or_default();
     decoded(query).unwrap_or_else(|_| query.to_owned())
 }
 

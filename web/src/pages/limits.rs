@@ -8,7 +8,6 @@ use yew::prelude::*;
 use crate::pages::back::way_back;
 use crate::pages::heading;
 
-/// The page.
 #[component]
 pub fn Limits() -> Html {
     let limit = |limit: &Omission| {

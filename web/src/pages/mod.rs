@@ -1,4 +1,4 @@
-//! Whole pages.
+//! The app's top-level pages. `watch` is the root component, and shows the others.
 
 use text::address::Page;
 use text::tr;

@@ -1,4 +1,5 @@
-//! The page on which one watches a run.
+//! The app's root component. It shows the open run or the page that the URL names, keeps the URL in sync, and handles shortcut keys.
+//! [`Late`] renders a view whose code is loaded on demand. A *figure* is the app embedded in another page.
 
 use std::rc::Rc;
 use std::sync::Arc;
@@ -33,10 +34,12 @@ use crate::components::widgets::after_sliding::after_sliding;
 use crate::platform;
 use crate::platform::listeners::use_listener;
 
-/// How long the visitor has to stay somewhere before the address says it: Safari refuses more than a few changes a second.
-const FOLLOW_MS: u32 = 500;
+/// How long the state has to rest before it is written to the URL: Safari refuses more than a few changes a second.
+const URL_DEBOUNCE_MS: u32 = 500;
+/// While one of these has the focus, Space presses it, and does not toggle playback.
+const PRESSED_BY_SPACE: &str =
+    "button:not(.activities [aria-pressed=true]), summary, a, [role=button]";
 
-/// The page.
 #[component]
 pub fn Watch() -> Html {
     let app = use_app(|| {
@@ -47,27 +50,35 @@ pub fn Watch() -> Html {
         state
     });
     use_recording_handover(&app);
-    let beside = use_address(&app);
-    use_keys(&app);
-    use_focus(app.store().comparison.is_some(), None);
-    use_focus(app.store().panel.is_some(), None);
-    use_focus(app.store().shows_survey, Some(".watch"));
-    use_focus(app.store().is_lecture, Some(".lecture-bar .on"));
-    use_focus(beside.is_some(), None);
+    let other_page = use_url(&app);
+    use_shortcuts(&app);
+    use_view_focus(app.store().comparison.is_some(), None);
+    use_view_focus(app.store().panel.is_some(), None);
+    use_view_focus(app.store().shows_survey, Some(".watch"));
+    use_view_focus(app.store().is_lecture, Some(".lecture-bar .on"));
+    use_view_focus(other_page.is_some(), None);
     let is_small = routing::is_embedded();
-    // Somebody who sees a first story to its end is not back yet.
-    let is_return = *use_state(routing::is_returning_user);
+    // This is read once, so that finishing a first story during this visit does not count as returning.
+    let was_returning = *use_state(routing::is_returning_user);
     let store = app.store();
     let has_failed = routing::figure_error(&app).is_some();
     let language = language::change_count();
-    // These pages are English, and hold what the visitor has given them.
-    let keeps_work = matches!(beside, Some(Page::Write | Page::History));
-    let page_language = if keeps_work { 0 } else { language };
+    // A new language remounts the page through its key. These two are always English, and would lose the user's input.
+    let holds_user_input = matches!(other_page, Some(Page::Write | Page::History));
+    let page_key = if holds_user_input { 0 } else { language };
+    let is_loading_story = store.revision == 0
+        && store.error.is_none()
+        && other_page.is_none()
+        && !routing::is_default_playground();
     html! {
-        <div class={classes!("app", is_small.then_some("small"), (store.revision == 0 && store.error.is_none() && beside.is_none() && !routing::is_default_playground()).then_some("awaits"))}>
+        <div class={classes!("app", is_small.then_some("small"), is_loading_story.then_some("awaits"))}>
             <div key={language}>
-                if is_small { { figure_head(&app) } } else if !store.is_lecture { <Topbar app={app.clone()} shows_run={beside.is_none() && !has_failed}/> }
-                if !is_small && !store.is_lecture && is_return && routing::is_returning_user() {
+                if is_small {
+                    { figure_head(&app) }
+                } else if !store.is_lecture {
+                    <Topbar app={app.clone()} shows_run={other_page.is_none() && !has_failed}/>
+                }
+                if !is_small && !store.is_lecture && was_returning && routing::is_returning_user() {
                     <nav class="return" aria-label={tr!("Next story")}><WelcomeBackLink/></nav>
                 }
                 <ChunkLoadAlert/>
@@ -79,22 +90,22 @@ pub fn Watch() -> Html {
                     </div>
                 }
             </div>
-            <><key={page_language}>
+            <><key={page_key}>
                 if has_failed {
-                    // The reason is all that there is to see.
-                } else if let Some(page) = beside {
+                    // Only the error above is shown.
+                } else if let Some(page) = other_page {
                     <Late key={page.name()} app={app.clone()} view={LateView::Page(page)}/>
                 } else if store.scenario.is_puzzle() {
                     <Late app={app.clone()} view={LateView::Puzzle}/>
                 } else if store.comparison.is_some() {
                     <Late app={app.clone()} view={LateView::Compare}/>
                 } else {
-                    { whole(&app, is_small) }
+                    { run_view(&app, is_small) }
                 }
             </></>
             if store.overlay == Overlay::Keys { <Late app={app.clone()} view={LateView::Keys}/> }
-            // That page shares its own run.
-            if store.overlay == Overlay::Share && beside != Some(Page::Write) { <Late app={app.clone()} view={LateView::Share}/> }
+            // The page "Write" has its own share dialog.
+            if store.overlay == Overlay::Share && other_page != Some(Page::Write) { <Late app={app.clone()} view={LateView::Share}/> }
             <TermCard key={language}/>
             { after_sliding(&app, |app| html! { <><AutoResume app={app.clone()}/><Title {app}/></> }) }
             if language > 0 || language::requested_tag(&app) != ENGLISH { <Late app={app.clone()} view={LateView::Translator}/> }
@@ -103,7 +114,7 @@ pub fn Watch() -> Html {
     }
 }
 
-/// The link after a message. A figure has no room for the editor, so that opens in a new tab.
+/// The link after an error message. A figure has no room for the editor, so that opens in a new tab.
 fn editor_link(app: &AppContext, address: &str) -> Html {
     let opens_tab = routing::is_embedded();
     let onclick: Option<Callback<MouseEvent>> =
@@ -111,18 +122,17 @@ fn editor_link(app: &AppContext, address: &str) -> Html {
     html! { <a href={format!("#{address}")} target={opens_tab.then_some("_blank")} rel="noopener" {onclick}>{ tr!("Open in Write") }</a> }
 }
 
-/// The run with its controls, or the designs of “Compare”, and the panel beside them.
-fn whole(app: &AppContext, is_small: bool) -> Html {
+/// The main area: the run with its controls, or a survey (designs compared over many runs), and the side panel.
+fn run_view(app: &AppContext, is_small: bool) -> Html {
     let store = app.store();
     // A figure in somebody else's page shows only the run.
-    let (is_lecture, is_survey) = (
-        store.is_lecture && !is_small,
-        store.shows_survey && !is_small,
-    );
-    let panel = store.panel.filter(|_| !is_small);
+    let is_lecture = store.is_lecture && !is_small;
+    let is_survey = store.shows_survey && !is_small;
+    let panel = if is_small { None } else { store.panel };
     let is_own_page = !is_lecture && !is_survey && !is_small;
     // A figure with only some controls keeps them below its picture.
-    let is_sided = store.is_playground() && (!is_small || store.selection.controls.is_none());
+    let has_sidebar_beside =
+        store.is_playground() && (!is_small || store.selection.controls.is_none());
     let class = classes!(
         "watch",
         is_lecture.then_some("lecture"),
@@ -131,7 +141,7 @@ fn whole(app: &AppContext, is_small: bool) -> Html {
         } else {
             "story-page"
         }),
-        is_sided.then_some("sided"),
+        has_sidebar_beside.then_some("sided"),
         panel.map(|_| "inspected"),
         store.is_playground().then_some("of-playground"),
         store.live_traffic().map(|_| "of-live"),
@@ -165,7 +175,7 @@ fn whole(app: &AppContext, is_small: bool) -> Html {
     }
 }
 
-/// What grows and shrinks as the visitor changes settings. It stands where it moves no setting under a finger.
+/// Notices that grow and shrink as the settings change. They are placed so that they never shift a control that is being used.
 fn notices(app: &AppContext) -> Html {
     html! {
         <div class="notices">
@@ -176,15 +186,15 @@ fn notices(app: &AppContext) -> Html {
     }
 }
 
-/// Follows the address: it names a story, or asks for another page, which is returned.
+/// Keeps the app and the URL in sync. Returns the page that the URL names, or `None` if it names a run.
 #[hook]
-fn use_address(app: &AppContext) -> Option<Page> {
-    let asked = use_state_eq(|| platform::fragment().page());
+fn use_url(app: &AppContext) -> Option<Page> {
+    let page = use_state_eq(|| platform::fragment().page());
     {
         let app = app.clone();
         use_effect_with((), move |()| routing::open_initial_url(&app));
     }
-    use_following(app);
+    use_url_writer(app);
     use_effect_with(app.store().revision, {
         let app = app.clone();
         move |revision| {
@@ -193,48 +203,55 @@ fn use_address(app: &AppContext) -> Option<Page> {
             }
         }
     });
-    let (app, turned) = (app.clone(), asked.setter());
+    let (app, set_page) = (app.clone(), page.setter());
     use_listener(web_sys::window, "hashchange", move |_| {
         platform::normalize_url();
-        turned.set(platform::fragment().page());
+        set_page.set(platform::fragment().page());
         if routing::restore_panel_from_history(&app) {
             return;
         }
         app.pause();
         app.close_overlay();
-        // Back from another page, whatever was made of a story stays.
+        // After coming back from another page, the URL is still in sync, so the user's changes to the story stay.
         if !routing::is_url_in_sync() {
             routing::open_current_url(&app);
         }
     });
-    *asked
+    *page
 }
 
-/// Has the address follow what the visitor does: another view at once, and all else once they stay a while.
+/// Writes the state to the URL: a change of view at once, and everything else after a short rest.
 #[hook]
-fn use_following(app: &AppContext) {
+fn use_url_writer(app: &AppContext) {
     let store = app.store();
-    let later = |app: AppContext| Timeout::new(FOLLOW_MS, move || routing::write_url(&app));
-    let waits = use_mut_ref(|| None::<Timeout>);
-    let moved = app.clone();
-    use_effect_with(app.player().version(), move |_| {
-        waits.replace(routing::should_write_url(&moved).then(|| later(moved)));
+    let write_later =
+        |app: AppContext| Timeout::new(URL_DEBOUNCE_MS, move || routing::write_url(&app));
+    let pending_write = use_mut_ref(|| None::<Timeout>);
+    use_effect_with(app.player().version(), {
+        let app = app.clone();
+        move |_| {
+            _ = pending_write.replace(routing::should_write_url(&app).then(|| write_later(app)))
+        }
     });
-    let is_flowing = store.live_traffic().is_some() && store.can_pause() && !routing::is_embedded();
-    let flowing = app.clone();
-    use_effect_with(is_flowing, move |is_flowing| {
-        let follow = move || {
-            if flowing.player().is_visible() && !flowing.store().is_dragging() {
-                routing::write_url(&flowing);
+    let is_traffic_playing =
+        store.live_traffic().is_some() && store.can_pause() && !routing::is_embedded();
+    let traffic_app = app.clone();
+    use_effect_with(is_traffic_playing, move |is_traffic_playing| {
+        let write_url = move || {
+            if traffic_app.player().is_visible() && !traffic_app.store().is_dragging() {
+                routing::write_url(&traffic_app);
             }
         };
-        let timer = is_flowing.then(|| Interval::new(MOMENT_INTERVAL_MS, follow));
+        let timer = is_traffic_playing.then(|| Interval::new(MOMENT_INTERVAL_MS, write_url));
         move || drop(timer)
     });
-    // A click in the playground plays for a while, and its address should not wait for that. Nor should that of a new round.
-    let is_changed = store.branches.count() > 1 || store.selection.promise.is_some() || is_flowing;
-    let setup = (store.playground().filter(|_| is_changed))
-        .map(|playground| (Rc::clone(playground), store.selection.promise));
+    // A click in the playground plays for a while, and its URL should not wait for that. Nor should that of a new round.
+    let is_changed =
+        store.branches.count() > 1 || store.selection.promise.is_some() || is_traffic_playing;
+    let setup = match store.playground() {
+        Some(playground) if is_changed => Some((Rc::clone(playground), store.selection.promise)),
+        _ => None,
+    };
     let view = (
         store.is_lecture,
         store.comparison.is_some(),
@@ -252,56 +269,51 @@ fn use_following(app: &AppContext) {
         if view != old_view || is_changed && !app.store().is_dragging() {
             routing::write_url(&app);
         } else if is_changed {
-            last.borrow_mut().2 = Some(later(app));
+            last.borrow_mut().2 = Some(write_later(app));
         }
     });
 }
 
-/// Who comes to another view of the page, or back from one, finds the focus where they go on: back on the player, and there
-/// on what `there` selects, unless the view sees to that itself.
+/// Moves the focus when a view opens or closes: to the selector `on_open` on opening, unless that is `None` because the view sets
+/// the focus itself, and to the play button on closing.
 #[hook]
-fn use_focus(is_there: bool, there: Option<&'static str>) {
-    let last = use_mut_ref(|| (is_there, 0_u32));
-    let (was_there, turns) = *last.borrow();
-    // Counted as they are drawn: where one is back before the effect has run, all is as it was, but for the focus.
-    let turns = turns + u32::from(was_there != is_there);
-    last.replace((is_there, turns));
-    use_effect_with(turns, move |turns| {
-        let selector = if is_there { there } else { Some(".play") };
-        if let Some(selector) = selector.filter(|_| *turns > 0) {
+fn use_view_focus(is_open: bool, on_open: Option<&'static str>) {
+    let last = use_mut_ref(|| (is_open, 0_u32));
+    let (was_open, toggles) = *last.borrow();
+    // Counted on each render, so that the focus also moves if the view opens and closes before the effect has run.
+    let toggles = toggles + u32::from(was_open != is_open);
+    last.replace((is_open, toggles));
+    use_effect_with(toggles, move |toggles| {
+        let selector = if is_open { on_open } else { Some(".play") };
+        if *toggles > 0
+            && let Some(selector) = selector
+        {
             platform::focus_on(selector);
         }
     });
 }
 
-/// The keys of the page; a control that has the focus keeps its own.
+/// Handles the page's keyboard shortcuts. A control that has the focus keeps its own keys.
 #[hook]
-fn use_keys(app: &AppContext) {
+fn use_shortcuts(app: &AppContext) {
     let app = app.clone();
     let body = || platform::document()?.body();
     use_listener(body, "keydown", move |event| {
         let event = event.unchecked_ref::<KeyboardEvent>();
         // A puzzle has no player.
-        if !app.store().scenario.is_puzzle() && act(&app, event) {
+        if !app.store().scenario.is_puzzle() && handle_shortcut(&app, event) {
             event.prevent_default();
         }
     });
 }
 
-/// Whether a key did something.
-fn act(app: &AppContext, event: &KeyboardEvent) -> bool {
+/// Runs the shortcut of a key. Returns whether there is one.
+fn handle_shortcut(app: &AppContext, event: &KeyboardEvent) -> bool {
     if !is_for_the_page(event) {
         return false;
     }
     match event.key().as_str() {
-        // A button that has the focus is pressed by Space, and nothing else is.
-        " " if !is_within(
-            event,
-            "button:not(.activities [aria-pressed=true]), summary, a, [role=button]",
-        ) =>
-        {
-            app.toggle_playback()
-        }
+        " " if !is_within(event, PRESSED_BY_SPACE) => app.toggle_playback(),
         "ArrowRight" => app.step(),
         "ArrowLeft" => app.step_back(),
         "Home" => app.restart(),

@@ -1,4 +1,4 @@
-//! Files that a visitor can save: what is on the page as a picture, and the run for other programs.
+//! Downloads: pictures of the stage, the diagram or a chart, the scenario as JSON, and the run in formats for other programs.
 
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -25,34 +25,34 @@ use crate::workers::requests::ExportedRun;
 use crate::workers::worker::{self, Worker};
 
 thread_local! {
-    /// What the runs do whose results are shown, if that is more than the settings say.
+    /// The scenario that a survey (a table of results over many runs) simulates, if the user has added a fault to it.
     static SURVEYED: RefCell<Option<Arc<Scenario>>> = const { RefCell::new(None) };
 }
 
-/// From now on, this is the story that is saved while the results of many runs are shown.
+/// Sets the scenario that [`File::Story`] saves while a survey is shown.
 pub fn set_surveyed(scenario: Option<&Arc<Scenario>>) {
     SURVEYED.set(scenario.cloned());
 }
 
-/// Draws a picture as PNG or GIF, and saves it.
-const PAINTER: &str = "picture.js";
+/// The script that rasterizes a picture as PNG or GIF, and saves it.
+const RASTERIZER_SCRIPT: &str = "picture.js";
 
-/// What a file has in it.
+/// What a downloaded file contains.
 #[derive(Clone, Copy)]
 pub enum File {
-    /// These parts of the page, as SVG.
+    /// The part of the page that this CSS selector matches, as SVG.
     Svg(&'static str),
-    /// The same as PNG.
+    /// Such a part as PNG.
     Png(&'static str),
     /// The stage from the start of the run on, or a loop of live traffic, as a GIF.
     Gif,
-    /// The scenario, with the visitor's changes: the page can open it again.
+    /// The scenario, with the user's changes: the page can open it again.
     Story,
     /// The whole run.
     Run(Format),
 }
 
-/// All files, with what the page calls them.
+/// All files, with their labels.
 const FILES: [(&str, File); 11] = [
     (
         msg!("Picture of the stage (SVG)"),
@@ -85,62 +85,63 @@ const FILES: [(&str, File); 11] = [
     (msg!("Log for ShiViz"), File::Run(Format::Shiviz)),
 ];
 
-/// Those that can be saved now: there are only pictures of what is on the page.
+/// The files that can be saved at present. A picture is offered only if its subject is on the page.
 pub fn offered() -> impl Iterator<Item = (&'static str, File)> {
     let document = platform::document();
-    let has = move |parts| {
-        let found = document.as_ref().map(|page| page.query_selector(parts));
+    let has = move |selector| {
+        let found = document.as_ref().map(|page| page.query_selector(selector));
         matches!(found, Some(Ok(Some(_))))
     };
     FILES.into_iter().filter(move |(_, file)| match file {
-        File::Svg(parts) | File::Png(parts) => has(parts),
+        File::Svg(selector) | File::Png(selector) => has(selector),
         File::Gif => has(STAGE_SELECTOR),
         File::Story | File::Run(_) => true,
     })
 }
 
-/// Has the browser save a file. `scenario` is the story that is shared, and `told` hears how the saving went.
+/// Creates and downloads a file. `scenario` is the story that is shared, and `on_status` gets messages such as "Saved.".
 pub fn save(
     app: &AppContext,
     file: File,
     scenario: &Arc<Scenario>,
     options: ExportOptions,
-    told: Callback<String>,
+    on_status: Callback<String>,
 ) {
-    let draw = |parts| picture::export_svg(app, parts, options);
+    let draw = |selector| picture::export_svg(app, selector, options);
     let name = file_name(&scenario.title);
     let saved = match file {
-        File::Svg(parts) => draw(parts).and_then(|svg| save_picture(&svg, &name, false, &told)),
-        File::Png(parts) => draw(parts).and_then(|svg| save_picture(&svg, &name, true, &told)),
+        File::Svg(selector) => {
+            draw(selector).and_then(|svg| save_picture(&svg, &name, false, &on_status))
+        }
+        File::Png(selector) => {
+            draw(selector).and_then(|svg| save_picture(&svg, &name, true, &on_status))
+        }
         File::Gif => {
             let frames = picture::gif_frames(app, options.has_captions);
             let theme = options.theme.unwrap_or(Theme::Light).name();
-            let given = [("data-frames", &*frames), ("data-scheme", theme)];
-            paint(&given, &format!("{name}.gif"), &told, encode_for)
+            let attributes = [("data-frames", &*frames), ("data-scheme", theme)];
+            rasterize(&attributes, &format!("{name}.gif"), &on_status, encode_gif)
         }
-        File::Story => save_text(
-            &in_english(|| story(app, scenario)),
-            &format!("{name}.json"),
-            &told,
-        ),
+        File::Story => {
+            let json = in_english(|| story_json(app, scenario));
+            save_text(&json, &format!("{name}.json"), &on_status)
+        }
         File::Run(format) => {
-            save_run(app, format, name.clone(), told.clone());
+            save_run(app, format, name.clone(), on_status.clone());
             Ok(())
         }
     };
     if saved.is_err() {
-        told.emit(tr(REFUSED).to_owned());
+        on_status.emit(tr(SAVE_FAILED).to_owned());
     }
 }
 
-/// The same for the chart of live traffic.
-pub fn save_chart(chart: &ChartDrawing, title: &str, is_png: bool, told: &Callback<String>) {
+/// Downloads the chart of live traffic as SVG or PNG.
+pub fn save_chart(chart: &ChartDrawing, title: &str, is_png: bool, on_status: &Callback<String>) {
     let svg = picture::chart_svg(chart, title);
-    if svg
-        .and_then(|svg| save_picture(&svg, &file_name(title), is_png, told))
-        .is_err()
-    {
-        told.emit(tr(REFUSED).to_owned());
+    let saved = svg.and_then(|svg| save_picture(&svg, &file_name(title), is_png, on_status));
+    if saved.is_err() {
+        on_status.emit(tr(SAVE_FAILED).to_owned());
     }
 }
 
@@ -149,23 +150,24 @@ fn save_picture(
     svg: &str,
     name: &str,
     is_png: bool,
-    told: &Callback<String>,
+    on_status: &Callback<String>,
 ) -> Result<(), JsValue> {
     if is_png {
-        paint(&[("data-svg", svg)], &format!("{name}.png"), told, |_| {})
+        let attributes = [("data-svg", svg)];
+        rasterize(&attributes, &format!("{name}.png"), on_status, |_| {})
     } else {
-        save_text(svg, &format!("{name}.svg"), told)
+        save_text(svg, &format!("{name}.svg"), on_status)
     }
 }
 
-fn save_text(text: &str, name: &str, told: &Callback<String>) -> Result<(), JsValue> {
+fn save_text(text: &str, name: &str, on_status: &Callback<String>) -> Result<(), JsValue> {
     offer(&file_of(text)?, name)?;
-    told.emit(tr!("Saved.").to_owned());
+    on_status.emit(tr!("Saved.").to_owned());
     Ok(())
 }
 
-/// The shared scenario as a file. Beside the results of many runs, it is what these runs do.
-fn story(app: &AppContext, shared: &Arc<Scenario>) -> String {
+/// The shared scenario as a file. While a survey is shown, it is the scenario of the survey's runs.
+fn story_json(app: &AppContext, shared: &Arc<Scenario>) -> String {
     let store = app.store();
     match SURVEYED.with_borrow(Option::clone) {
         Some(surveyed) if store.shows_survey => surveyed.to_text(),
@@ -174,73 +176,73 @@ fn story(app: &AppContext, shared: &Arc<Scenario>) -> String {
     }
 }
 
-/// Has the browser save the whole run. `told` hears how that went.
-fn save_run(app: &AppContext, format: Format, name: String, told: Callback<String>) {
-    told.emit(tr!("Saving…").to_owned());
+/// Has a worker export the whole run, and downloads the result.
+fn save_run(app: &AppContext, format: Format, name: String, on_status: Callback<String>) {
+    on_status.emit(tr!("Saving…").to_owned());
     let worker = Rc::new(RefCell::new(None::<Worker>));
-    let at_it = worker.clone();
-    let heard = Callback::from(move |written: Option<ExportedRun>| {
-        let saved = written.and_then(|ExportedRun { gaps, file }| {
+    // The callback keeps the worker alive until it has answered.
+    let running = worker.clone();
+    let on_exported = Callback::from(move |exported: Option<ExportedRun>| {
+        let saved = exported.and_then(|ExportedRun { gaps, file }| {
             let name = format!("{name}.{}", format.ending());
             offer(&file, &name).ok()?;
             Some(sentences(&[tr!("Saved."), &gaps]))
         });
-        told.emit(saved.unwrap_or_else(|| tr(REFUSED).to_owned()));
-        at_it.take();
+        on_status.emit(saved.unwrap_or_else(|| tr(SAVE_FAILED).to_owned()));
+        running.take();
     });
-    let hired = worker::write_run(&app.store(), format, heard);
-    if hired.is_some() {
-        worker.replace(hired);
+    let spawned = worker::write_run(&app.store(), format, on_exported);
+    if spawned.is_some() {
+        worker.replace(spawned);
     }
 }
 
-const REFUSED: &str = msg!("This file can’t be made here. Choose another one.");
+const SAVE_FAILED: &str = msg!("This file can’t be made here. Choose another one.");
 
-/// A file with this text.
 pub fn file_of(text: &str) -> Result<Blob, JsValue> {
     Blob::new_with_str_sequence(&Array::of1(&text.into()))
 }
 
-/// Offers a file under this name.
+/// Has the browser download a blob under this name.
 pub fn offer(file: &Blob, name: &str) -> Result<(), JsValue> {
     let document = platform::document().ok_or(JsValue::NULL)?;
-    let address = Url::create_object_url_with_blob(file)?;
+    let url = Url::create_object_url_with_blob(file)?;
     let link: HtmlAnchorElement = document.create_element("a")?.unchecked_into();
-    link.set_href(&address);
+    link.set_href(&url);
     link.set_download(name);
     link.click();
-    Url::revoke_object_url(&address)
+    Url::revoke_object_url(&url)
 }
 
-/// A tag for a script that stands beside the page. The page that is a single file has it in an element with this id.
+/// Creates a `<script>` for a file next to the page. The single-file build has its code in an element with `name` as the id.
 pub fn script(name: &str) -> Result<Element, JsValue> {
     let document = platform::document().ok_or(JsValue::NULL)?;
     let script = document.create_element("script")?;
     match document.get_element_by_id(name) {
-        Some(inside) => script.set_text_content(inside.text_content().as_deref()),
+        Some(inlined) => script.set_text_content(inlined.text_content().as_deref()),
         None => script.set_attribute("src", name)?,
     }
     Ok(script)
 }
 
-/// Has the script draw a picture, which it finds in these attributes of its own tag. `listen` gets that tag before it runs.
-fn paint(
-    given: &[(&str, &str)],
+/// Has the script rasterize a picture, which it finds in these attributes of its own tag. `listen` gets that tag before it runs.
+fn rasterize(
+    attributes: &[(&str, &str)],
     name: &str,
-    told: &Callback<String>,
+    on_status: &Callback<String>,
     listen: fn(&Element),
 ) -> Result<(), JsValue> {
-    told.emit(tr!("Saving…").to_owned());
+    on_status.emit(tr!("Saving…").to_owned());
     let document = platform::document().ok_or(JsValue::NULL)?;
-    let script = script(PAINTER)?;
-    for (attribute, value) in given {
+    let script = script(RASTERIZER_SCRIPT)?;
+    for (attribute, value) in attributes {
         script.set_attribute(attribute, value)?;
     }
     script.set_attribute("data-name", name)?;
     listen(&script);
-    for (event, words) in [("saved", tr!("Saved.")), ("error", tr(REFUSED))] {
-        let told = told.clone();
-        EventListener::once(&script, event, move |_| told.emit(words.to_owned())).forget();
+    for (event, message) in [("saved", tr!("Saved.")), ("error", tr(SAVE_FAILED))] {
+        let on_status = on_status.clone();
+        EventListener::once(&script, event, move |_| on_status.emit(message.to_owned())).forget();
     }
     document
         .body()
@@ -249,15 +251,15 @@ fn paint(
     Ok(())
 }
 
-/// Makes a GIF of the frames that the script paints. Each event `frame` has one, and the event `end` is given the file.
-fn encode_for(script: &Element) {
+/// Makes a GIF of the frames that the script paints. Each `frame` event has one, and the file is attached to the `end` event.
+fn encode_gif(script: &Element) {
     let animation = Rc::new(RefCell::new(Animation::new(&[])));
-    let growing = Rc::clone(&animation);
+    let shared = Rc::clone(&animation);
     let frames = EventListener::new(script, "frame", move |frame: &Event| {
         let field = |name: &str| Reflect::get(frame, &name.into()).unwrap_or_default();
         let number = |name| field(name).as_f64().unwrap_or(1.0);
         let pixels = field("pixels").unchecked_into::<Uint8Array>().to_vec();
-        let mut animation = growing.borrow_mut();
+        let mut animation = shared.borrow_mut();
         animation.show(&pixels, number("width") as usize);
         animation.wait(FrameTiming {
             ms: number("ms") as u32,

@@ -1,4 +1,5 @@
-//! What the browser knows: the clock on the wall, wishes about motion and themes, a place to keep them.
+//! Thin wrappers around browser APIs: the clock, the theme, local storage, focus, the URL, frames, files and element geometry.
+//! Most of them do nothing, or return a default, where the browser lacks or forbids an API.
 
 pub(crate) mod files;
 pub(crate) mod listeners;
@@ -20,14 +21,14 @@ use web_sys::{
 use yew::{Callback, NodeRef};
 
 const THEME_KEY: &str = "replicascope.theme";
-/// Whether stories go on by themselves.
+/// The storage key of whether a story resumes by itself after each pause for reading.
 pub const FLOW: &str = "replicascope.flow";
-/// The stories that were played to their end, by the names of their files.
+/// The storage key of the stories that were played to their end, by the names of their files.
 pub const SEEN: &str = "replicascope.seen";
-/// Where the browser keeps the solved puzzles.
+/// The storage key of the solved puzzles.
 pub const PUZZLES: &str = "replicascope.puzzles";
 
-// `web/js/page/boot.js` has these.
+// Defined in `web/js/page/boot.js`.
 #[wasm_bindgen]
 extern "C" {
     #[wasm_bindgen(js_namespace = replicascopeSite, js_name = read)]
@@ -36,7 +37,7 @@ extern "C" {
     #[wasm_bindgen(js_namespace = replicascopeSite, js_name = read)]
     fn read_from_site_as(path: &str, done: &JsValue, form: &str);
 
-    /// The name under which this site keeps something. Other sites on the same origin have other names for it.
+    /// Returns this site's own form of a storage key, so that sites on the same origin don't share their data.
     #[wasm_bindgen(js_namespace = replicascopeSite, js_name = key)]
     fn key_of_site(key: &str) -> String;
 
@@ -45,37 +46,35 @@ extern "C" {
     pub fn reload_if_outdated();
 }
 
-/// Milliseconds since the page was opened, or 0 where there is no such clock.
+/// Milliseconds since the page was opened, or since 1970 where there is no `Performance` clock.
 pub fn now_ms() -> f64 {
     with_clock(|clock| clock.map_or_else(js_sys::Date::now, Performance::now))
 }
 
-/// A moment of [`now_ms`], in milliseconds since 1970: workers have the same clock from another start.
+/// Converts a time of [`now_ms`] to milliseconds since 1970, which workers share although their clocks start later.
 pub fn since_1970_ms(now_ms: f64) -> f64 {
     now_ms + with_clock(|clock| clock.map_or(0.0, Performance::time_origin))
 }
 
-/// The page's clock. It is asked for each frame, so it is kept.
-fn with_clock<T>(ask: impl FnOnce(Option<&Performance>) -> T) -> T {
+/// Calls `read` with the page's clock, which is cached because each frame needs it.
+fn with_clock<T>(read: impl FnOnce(Option<&Performance>) -> T) -> T {
     thread_local! {
         static CLOCK: Option<Performance> =
             web_sys::window().and_then(|window| window.performance());
     }
-    CLOCK.with(|clock| ask(clock.as_ref()))
+    CLOCK.with(|clock| read(clock.as_ref()))
 }
 
-/// Whether the visitor asks for less motion. It is asked for each frame, so the browser's own answer is kept.
+/// Whether the user prefers reduced motion. The media query is cached because each frame needs it.
 pub fn prefers_still() -> bool {
     thread_local! {
-        static ASKED: Option<MediaQueryList> = web_sys::window().and_then(|window| {
-            let asked = window.match_media("(prefers-reduced-motion: reduce)");
-            asked.ok().flatten()
-        });
+        static QUERY: Option<MediaQueryList> = web_sys::window()
+            .and_then(|window| window.match_media("(prefers-reduced-motion: reduce)").ok().flatten());
     }
-    ASKED.with(|asked| asked.as_ref().is_some_and(MediaQueryList::matches))
+    QUERY.with(|query| query.as_ref().is_some_and(MediaQueryList::matches))
 }
 
-/// Whether the page is dark now.
+/// Whether the dark theme is in use.
 pub fn is_dark() -> bool {
     match theme() {
         Some(theme) => theme == "dark",
@@ -83,80 +82,81 @@ pub fn is_dark() -> bool {
     }
 }
 
-/// Does something while the page is dark, or light on white paper. Nobody sees that: it is as before when the browser draws again.
-pub fn on_paper<T>(dark: bool, act: impl FnOnce() -> T) -> T {
-    let before = theme();
+/// Calls `render` while the page is dark, or light on a white background. The theme is restored before the browser paints.
+pub fn on_paper<T>(dark: bool, render: impl FnOnce() -> T) -> T {
+    let previous = theme();
     show_dark(dark);
     let style = root().map(|root| root.unchecked_into::<HtmlElement>().style());
-    if let Some(style) = style.as_ref().filter(|_| !dark) {
+    if !dark && let Some(style) = &style {
         let _ = style.set_property("--bg", "#fff");
     }
-    let done = act();
+    let result = render();
     let _ = style.map(|style| style.remove_property("--bg"));
-    match (before, root()) {
-        (Some(theme), _) => mark_theme(&theme),
+    match (previous, root()) {
+        (Some(theme), _) => set_theme_attribute(&theme),
         (None, Some(root)) => _ = root.remove_attribute("data-theme"),
         _ => {}
     }
-    done
+    result
 }
 
 /// Makes the page dark or light for this visit.
 pub fn show_dark(dark: bool) {
-    mark_theme(if dark { "dark" } else { "light" });
+    set_theme_attribute(if dark { "dark" } else { "light" });
 }
 
-/// Makes the page dark or light, and keeps that where the browser lets it.
+/// Makes the page dark or light, and stores that for later visits.
 pub fn set_dark(dark: bool) {
     let theme = if dark { "dark" } else { "light" };
     show_dark(dark);
-    prefer(THEME_KEY, theme);
+    store_preference(THEME_KEY, theme);
 }
 
-/// What lasts as long as the tab. Figures in one tab may differ, so they have none.
+/// The tab's session storage. `None` in a frame, because embedded figures in one tab may differ.
 pub fn tab_storage() -> Option<web_sys::Storage> {
-    let window = web_sys::window().filter(|_| !is_framed())?;
-    window.session_storage().ok().flatten()
+    if is_framed() {
+        return None;
+    }
+    web_sys::window()?.session_storage().ok().flatten()
 }
 
-/// Keeps a choice for later visits, where the browser lets it.
+/// Stores an on/off preference for later visits.
 pub fn keep_choice(key: &str, is_on: bool) {
-    prefer(key, if is_on { "on" } else { "off" });
+    store_preference(key, if is_on { "on" } else { "off" });
 }
 
-/// A choice that an earlier visit has kept.
+/// Whether an on/off preference is stored as on.
 pub fn is_chosen(key: &str) -> bool {
-    preferred(key).is_some_and(|kept| kept == "on")
+    load_preference(key).is_some_and(|value| value == "on")
 }
 
-/// Keeps a preference, for all sites on this origin.
-fn prefer(key: &str, value: &str) {
+/// Stores a preference, for all sites on this origin.
+fn store_preference(key: &str, value: &str) {
     if let Some(storage) = local_storage() {
         let _ = storage.set_item(key, value);
     }
 }
 
-fn preferred(key: &str) -> Option<String> {
+fn load_preference(key: &str) -> Option<String> {
     local_storage()?.get_item(key).ok().flatten()
 }
 
-/// Keeps a text for later visits to this site, in place of what any tab has kept before. Returns whether the browser
-/// took it.
+/// Writes to this site's local storage, replacing what any tab has stored. Returns whether that worked.
 pub fn keep(key: &str, value: &str) -> bool {
     local_storage().is_some_and(|storage| keep_in(&storage, key, value))
 }
 
-/// A text that an earlier visit to this site has kept.
+/// Reads from this site's local storage.
 pub fn kept(key: &str) -> Option<String> {
     kept_in(&local_storage()?, key)
 }
 
-/// Keeps a text of this site in a storage. Returns whether the browser took it.
+/// Writes to `storage` under this site's form of the key. Returns whether that worked.
 pub fn keep_in(storage: &Storage, key: &str, value: &str) -> bool {
     storage.set_item(&key_of_site(key), value).is_ok()
 }
 
-/// A text of this site in a storage. Until the site has its own, it is the one that version 1 kept for the whole origin.
+/// Reads from `storage`. If this site has no value yet, falls back to the one that version 1 stored for the whole origin.
 pub fn kept_in(storage: &Storage, key: &str) -> Option<String> {
     let item = |key: &str| storage.get_item(key).ok().flatten();
     item(&key_of_site(key)).or_else(|| item(key))
@@ -167,14 +167,14 @@ fn local_storage() -> Option<Storage> {
     web_sys::window()?.local_storage().ok().flatten()
 }
 
-/// Puts the theme back that was kept by an earlier visit.
+/// Applies the theme that an earlier visit has stored.
 pub fn restore_theme() {
-    if let Some(theme) = preferred(THEME_KEY).filter(|theme| theme == "dark" || theme == "light") {
-        mark_theme(&theme);
+    if let Some(theme @ ("dark" | "light")) = load_preference(THEME_KEY).as_deref() {
+        set_theme_attribute(theme);
     }
 }
 
-/// Gives an element the focus, where it is there. A page in a frame never takes it from the page around it, and never scrolls that.
+/// Focuses an element. In a frame, this never takes the focus from the parent page, and never scrolls that.
 pub fn focus(element: Option<Element>) {
     let is_framed = is_framed();
     let is_elsewhere = || document().is_some_and(|page| !page.has_focus().unwrap_or_default());
@@ -183,35 +183,35 @@ pub fn focus(element: Option<Element>) {
     }
     let options = FocusOptions::new();
     options.set_prevent_scroll(is_framed);
-    // HTML and SVG elements both have it, by the same name.
+    // The cast also works for SVG elements, which have the same `focus` method.
     let element = element.map(|element| element.unchecked_into::<HtmlElement>());
     let _ = element.map(|element| element.focus_with_options(&options));
 }
 
-/// Gives the first element that a selector names the focus, where there is one.
+/// Focuses the first element that matches a selector, if there is one.
 pub fn focus_on(selector: &str) {
     focus(document().and_then(|document| document.query_selector(selector).ok().flatten()));
 }
 
-/// The element in which something happened, or the one around it, that a selector names.
+/// The event's target, or its nearest ancestor, that matches a selector.
 pub fn around(event: &Event, selector: &str) -> Option<Element> {
-    let part: Element = event.target()?.dyn_into().ok()?;
-    part.closest(selector).ok().flatten()
+    let target: Element = event.target()?.dyn_into().ok()?;
+    target.closest(selector).ok().flatten()
 }
 
-/// Who has used a control that goes with what it does goes on at the player of the same figure.
+/// Focuses a figure's play button. Use this after a control that disappears when it is used.
 pub fn focus_on_player(figure: Option<Element>) {
     focus(figure.and_then(|figure| figure.query_selector(".play").ok().flatten()));
 }
 
-/// What is typed into a field, or chosen in a list.
+/// The value of an `<input>`, `<textarea>` or `<select>`.
 pub fn value_of(field: &NodeRef) -> String {
     as_field(field)
         .map(|field| field.value())
         .unwrap_or_default()
 }
 
-/// Puts a text into a field, or chooses it in a list.
+/// Sets the value of an `<input>`, `<textarea>` or `<select>`.
 pub fn set_value(field: &NodeRef, value: &str) {
     if let Some(field) = as_field(field) {
         field.set_value(value);
@@ -219,17 +219,16 @@ pub fn set_value(field: &NodeRef, value: &str) {
 }
 
 fn as_field(field: &NodeRef) -> Option<HtmlInputElement> {
-    // All kinds of fields have a value, by the same name.
+    // The cast works for all kinds of fields, because they have the same `value` property.
     Some(field.get()?.unchecked_into())
 }
 
-/// The same of the one in which something happened, if it can be read as a `T`.
+/// Parses the value of the field that is the event's target.
 pub fn changed<T: FromStr>(event: &Event) -> Option<T> {
     let field: HtmlInputElement = event.target()?.unchecked_into();
     field.value().parse().ok()
 }
 
-/// The page.
 pub fn document() -> Option<Document> {
     web_sys::window()?.document()
 }
@@ -239,7 +238,7 @@ pub fn is_hidden() -> bool {
     document().is_some_and(|document| document.hidden())
 }
 
-/// Brings an element into sight, where it is not. In a frame that would scroll the page around it, too.
+/// Scrolls an element into view if needed. Does nothing in a frame, where it would scroll the parent page too.
 pub fn bring_into_sight(element: &Element) {
     if is_framed() {
         return;
@@ -251,16 +250,14 @@ pub fn bring_into_sight(element: &Element) {
 
 /// How far the page is scrolled down, in pixels.
 pub fn scrolled() -> f64 {
-    let window = web_sys::window();
-    window
-        .and_then(|window| window.scroll_y().ok())
-        .unwrap_or_default()
+    let scroll_y = web_sys::window().and_then(|window| window.scroll_y().ok());
+    scroll_y.unwrap_or_default()
 }
 
-/// Scrolls the page so far down, in pixels.
-pub fn scroll_to(down: f64) {
+/// Scrolls the page to a vertical offset in pixels.
+pub fn scroll_to(y: f64) {
     if let Some(window) = web_sys::window() {
-        window.scroll_to_with_x_and_y(0.0, down);
+        window.scroll_to_with_x_and_y(0.0, y);
     }
 }
 
@@ -269,7 +266,7 @@ pub fn focused() -> Option<Element> {
     document()?.active_element()
 }
 
-/// What stands after the address of the page and its `#`.
+/// The part of the URL after `#`.
 pub fn fragment() -> Fragment {
     let hash = web_sys::window().and_then(|window| window.location().hash().ok());
     Fragment::of_hash(&hash.unwrap_or_default())
@@ -293,14 +290,13 @@ pub fn normalize_url() -> Option<()> {
         .ok()
 }
 
-/// The address of the page without that.
+/// The page's URL without the fragment.
 pub fn site() -> String {
     let location = web_sys::window().and_then(|window| window.location().href().ok());
     let address = location.unwrap_or_default();
     address.split('#').next().unwrap_or_default().to_owned()
 }
 
-/// Loads the page again, at the same address.
 pub fn reload() {
     if let Some(window) = web_sys::window() {
         _ = window.location().reload();
@@ -312,7 +308,7 @@ pub fn opens_elsewhere(click: &MouseEvent) -> bool {
     click.ctrl_key() || click.meta_key() || click.shift_key()
 }
 
-/// Whether a key is pressed together with one that makes it the browser's or the system's.
+/// Whether a key is pressed with a modifier that makes it a shortcut of the browser or the system.
 pub fn is_shortcut(key: &KeyboardEvent) -> bool {
     key.ctrl_key() || key.meta_key() || key.alt_key()
 }
@@ -326,10 +322,9 @@ pub fn languages() -> Vec<String> {
         .collect()
 }
 
-/// Has the browser print the page.
 pub fn print() {
     if let Some(window) = web_sys::window() {
-        // Some windows may not, as those in a frame.
+        // Some windows may not print, such as those in a frame.
         _ = window.print();
     }
 }
@@ -337,64 +332,64 @@ pub fn print() {
 /// Copies what is selected, and says whether the browser did.
 pub fn copy_selected() -> bool {
     let document = document().map(|document| document.unchecked_into::<HtmlDocument>());
-    // The newer way needs a secure address, which a page from one's own machine or course may not have.
+    // The Clipboard API needs a secure context, which a page on one's own machine or in a course may not have.
     document.is_some_and(|document| document.exec_command("copy").unwrap_or_default())
 }
 
-/// Changes that without a new entry in the browser's history, and without anybody being told.
+/// Changes the URL's fragment without a new history entry, and without a `hashchange` event.
 pub fn replace_fragment(fragment: &Fragment) {
     let history = web_sys::window().and_then(|window| window.history().ok());
     if let Some(history) = history {
-        // A page that stands within another's text has no address.
+        // This fails for a page that is inlined in another one, and so has no URL.
         let _ = history.replace_state_with_url(&JsValue::NULL, "", Some(&format!("#{fragment}")));
     }
 }
 
-/// Goes to another address of this page. “Back” does not lead to the old one.
+/// Navigates to another fragment. “Back” does not lead to the old one.
 pub fn redirect(fragment: &Fragment) {
     if let Some(window) = web_sys::window() {
         _ = window.location().replace(&format!("{}#{fragment}", site()));
     }
 }
 
-/// Adds an entry to the browser's history, with the same address. So “Back” leads here, whatever the address says then.
+/// Adds an entry to the browser's history, with the same URL. So “Back” leads here, however the URL changes afterwards.
 pub fn push_place() {
     let history = web_sys::window().and_then(|window| window.history().ok());
     if let Some(history) = history {
-        // A page that stands within another's text has no address.
+        // This fails for a page that is inlined in another one, and so has no URL.
         let _ = history.push_state_with_url(&JsValue::NULL, "", Some(&format!("#{}", fragment())));
     }
 }
 
-/// The page around this one, if this stands in a frame.
+/// The parent window, if this page is in a frame.
 pub fn around_the_page() -> Option<Window> {
     let window = web_sys::window()?;
-    let around = window.parent().ok()??;
-    (around != window).then_some(around)
+    let parent = window.parent().ok()??;
+    (parent != window).then_some(parent)
 }
 
 /// Messages that came before the program could listen, which `boot.js` has kept.
 pub fn early_messages() -> Vec<Event> {
     let window = web_sys::window();
-    let kept = window.and_then(|window| Reflect::get(&window, &"earlyMessages".into()).ok());
-    let kept = kept.filter(Array::is_array).map(|kept| Array::from(&kept));
-    let messages = kept.iter().flat_map(Array::iter);
+    let queue = window.and_then(|window| Reflect::get(&window, &"earlyMessages".into()).ok());
+    let queue = queue.filter(Array::is_array).map(|list| Array::from(&list));
+    let messages = queue.iter().flat_map(Array::iter);
     messages.filter_map(|event| event.dyn_into().ok()).collect()
 }
 
-/// Whether this page stands in a frame of another.
+/// Whether this page is in an `<iframe>`.
 pub fn is_framed() -> bool {
     around_the_page().is_some()
 }
 
-/// Changes what stands after the address of the page; without the `#`.
+/// Navigates to a fragment, with a new history entry.
 pub fn set_fragment(fragment: &Fragment) {
     if let Some(window) = web_sys::window() {
         let _ = window.location().set_hash(fragment.as_str());
     }
 }
 
-/// Goes to an element as a browser goes to the page that it stands for: to its top, with the focus in it.
+/// Scrolls to the top of an element and focuses it, as if it were a page that the browser has navigated to.
 pub fn go_to(id: &str) {
     let element = document().and_then(|document| document.get_element_by_id(id));
     match &element {
@@ -406,21 +401,21 @@ pub fn go_to(id: &str) {
     focus(element);
 }
 
-/// Reads a file that stands beside the page, as the server has it now; `None` if it does not come.
+/// Fetches the server's current version of a text file next to the page. `done` gets `None` on failure.
 pub fn read_file(path: &str, done: Callback<Option<String>>) {
-    let over = Closure::once_into_js(move |text: JsValue| done.emit(text.as_string()));
-    read_from_site(path, &over);
+    let callback = Closure::once_into_js(move |text: JsValue| done.emit(text.as_string()));
+    read_from_site(path, &callback);
 }
 
-/// The same as bytes, for a file that may be in any encoding.
+/// Like [`read_file`], but as bytes, for a file that may be in any encoding.
 pub fn read_file_bytes(path: &str, done: Callback<Option<Vec<u8>>>) {
-    let over = Closure::once_into_js(move |buffer: JsValue| {
+    let callback = Closure::once_into_js(move |buffer: JsValue| {
         done.emit((!buffer.is_undefined()).then(|| Uint8Array::new(&buffer).to_vec()));
     });
-    read_from_site_as(path, &over, "arrayBuffer");
+    read_from_site_as(path, &callback, "arrayBuffer");
 }
 
-/// Reads a file that the visitor chose; where that fails it is as if it were empty.
+/// Reads a blob, such as a file that the user has chosen. If the result is missing, it counts as empty.
 pub fn read_bytes(file: &Blob, done: impl FnOnce(Uint8Array) + 'static) {
     let Ok(reader) = FileReader::new() else {
         return;
@@ -437,7 +432,7 @@ fn theme() -> Option<String> {
     root()?.get_attribute("data-theme")
 }
 
-fn mark_theme(theme: &str) {
+fn set_theme_attribute(theme: &str) {
     if let Some(root) = root() {
         let _ = root.set_attribute("data-theme", theme);
     }
@@ -447,81 +442,77 @@ fn root() -> Option<Element> {
     document()?.document_element()
 }
 
-/// How wide and how high an element is, in pixels.
+/// An element's width and height in pixels.
 pub fn size_of(element: &HtmlElement) -> (f64, f64) {
     let (width, height) = (element.offset_width(), element.offset_height());
     (width.into(), height.into())
 }
 
-/// Puts an element somewhere, if the style sheet has it stand at `--left` and `--top`.
+/// Positions an element whose CSS uses the variables `--left` and `--top`.
 pub fn put_at(element: &HtmlElement, left: f64, top: f64) {
-    // The policy forbids style attributes, not styles that a script sets.
+    // The content security policy forbids style attributes, not styles that a script sets.
     for (name, length) in [("--left", left), ("--top", top)] {
         let _ = (element.style()).set_property(name, &format!("{}px", length as i32));
     }
 }
 
-/// How wide and how high the window is inside, in pixels.
+/// The viewport's width and height in pixels.
 pub fn window_size() -> (f64, f64) {
     let root = root();
     let size = root.map(|root| (root.client_width(), root.client_height()));
     size.map_or((0.0, 0.0), |(width, height)| (width.into(), height.into()))
 }
 
-/// How many pixels of the screen are as long as one of the page's.
+/// Device pixels per CSS pixel.
 pub fn pixels_per_length() -> f64 {
     web_sys::window().map_or(1.0, |window| window.device_pixel_ratio())
 }
 
-/// How much larger than the page a style sheet shows an element.
+/// The CSS zoom in effect for an element.
 pub fn zoom(element: &Element) -> f64 {
-    told_zoom(element).unwrap_or_else(|| computed_zoom(element))
+    reported_zoom(element).unwrap_or_else(|| computed_zoom(element))
 }
 
 /// Where an element is in the window, in pixels of the page.
 pub struct ClientRect {
-    /// Its left edge.
     pub left: f64,
-    /// Its right edge.
     pub right: f64,
-    /// Its upper edge.
     pub top: f64,
-    /// Its lower edge.
     pub bottom: f64,
 }
 
 /// Where an element is in the window, even if a style sheet zooms it.
 pub fn place_of(element: &Element) -> ClientRect {
-    let at = element.get_bounding_client_rect();
+    let rect = element.get_bounding_client_rect();
     // Browsers that can't tell the zoom, as Safari, measure in lengths of the zoomed element.
-    let scale = match told_zoom(element) {
+    let scale = match reported_zoom(element) {
         Some(_) => 1.0,
         None => computed_zoom(element),
     };
     ClientRect {
-        left: at.left() * scale,
-        right: at.right() * scale,
-        top: at.top() * scale,
-        bottom: at.bottom() * scale,
+        left: rect.left() * scale,
+        right: rect.right() * scale,
+        top: rect.top() * scale,
+        bottom: rect.bottom() * scale,
     }
 }
 
 /// The zoom of an element, if the browser tells it.
-fn told_zoom(element: &Element) -> Option<f64> {
+fn reported_zoom(element: &Element) -> Option<f64> {
     let zoom = Reflect::get(element, &"currentCSSZoom".into());
     zoom.ok()?.as_f64()
 }
 
-/// The zoom of an element, from the styles of everything that it is in.
+/// The zoom of an element, from its own style and those of its ancestors.
 fn computed_zoom(element: &Element) -> f64 {
-    let around = successors(Some(element.clone()), |element| element.parent_element());
+    let ancestors = successors(Some(element.clone()), |element| element.parent_element());
     let zoom_of = |element: Element| {
         let style = web_sys::window()?.get_computed_style(&element).ok()??;
-        // The browser's own reader of numbers: ours would be large.
+        // Rust's float parser would make the WebAssembly larger.
         let zoom = js_sys::parse_float(&style.get_property_value("zoom").ok()?);
         zoom.is_finite().then_some(zoom)
     };
-    around.filter_map(zoom_of).product()
+    ancestors.filter_map(zoom_of).product()
 }
 
 /// Whether a media query holds now.

@@ -1,7 +1,7 @@
-//! Lets a worker or the page do work that takes many runs ([`app_logic::searches::fixes`]).
+//! Drives a [`Job`] that needs many runs, such as the search for fixes, by sending its tasks to a web worker one at a time.
 //!
-//! If there can be no worker, the page makes the runs, in pieces that leave it time to draw. Like the run, the work is
-//! outside the virtual DOM, and tells the page when there are new results.
+//! If there can be no worker, the page makes the runs, in time slices that leave it time to render. The job lives
+//! outside the virtual DOM, and notifies the page when there are new results.
 
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -19,10 +19,10 @@ use crate::platform;
 use crate::workers::requests::RunTrial;
 use crate::workers::worker::Worker;
 
-/// The longest time that a piece of work may hold up the page, in milliseconds.
-const PIECE_MS: f64 = 10.0;
+/// The longest time that the job may block the page.
+const SLICE_MS: f64 = 10.0;
 
-/// The current or the last work, if there is any. It is cheap to clone: all clones are the same.
+/// Runs at most one job, and keeps its results. All clones share that job.
 pub struct FixWorker<W = fixes::FixSearch>(Rc<Inner<W>>);
 
 impl<W> Clone for FixWorker<W> {
@@ -35,12 +35,12 @@ struct Inner<W> {
     job: RefCell<Option<Job<W>>>,
     /// The worker that makes the runs, if there can be one.
     worker: RefCell<Option<Worker>>,
-    /// The next piece of the work, if the page does it.
-    piece: RefCell<Option<Timeout>>,
+    /// The timer of the next time slice, if the page makes the runs itself.
+    next_slice: RefCell<Option<Timeout>>,
     listener: Callback<()>,
 }
 
-/// A runner of the component's own. The component is drawn again when there are new results.
+/// A [`FixWorker`] of the component's own. The component is rendered again when there are new results.
 #[hook]
 pub fn use_runner<W: Work + 'static>() -> FixWorker<W> {
     let redraw = use_force_update();
@@ -49,63 +49,63 @@ pub fn use_runner<W: Work + 'static>() -> FixWorker<W> {
 }
 
 impl<W: Work + 'static> FixWorker<W> {
-    /// A runner without work. `listener` is called when there are new results.
+    /// Starts without a job. `listener` is called when there are new results.
     pub fn new(listener: Callback<()>) -> Self {
         FixWorker(Rc::new(Inner {
             job: RefCell::default(),
             worker: RefCell::default(),
-            piece: RefCell::default(),
+            next_slice: RefCell::default(),
             listener,
         }))
     }
 
-    /// Calls `look` with the work, if there is any.
-    pub fn look<T>(&self, look: impl FnOnce(&Job<W>) -> T) -> Option<T> {
-        self.0.job.borrow().as_ref().map(look)
+    /// Calls `read` with the job, if there is one.
+    pub fn look<T>(&self, read: impl FnOnce(&Job<W>) -> T) -> Option<T> {
+        self.0.job.borrow().as_ref().map(read)
     }
 
-    /// Starts new work, which replaces the old.
+    /// Starts a job, which replaces the old one.
     pub fn start(&self, job: Job<W>) {
-        self.put(Some(job));
+        self.replace_job(Some(job));
         let weak = Rc::downgrade(&self.0);
-        let heard = Callback::from(move |result: Option<TaskResult>| {
+        let on_result = Callback::from(move |result: Option<TaskResult>| {
             if let Some(this) = weak.upgrade() {
                 Inner::receive(&this, result);
             }
         });
-        self.0.worker.replace(Worker::spawn::<RunTrial>(heard));
-        Inner::go_on(&self.0);
-        self.0.tell();
+        self.0.worker.replace(Worker::spawn::<RunTrial>(on_result));
+        Inner::run_next_task(&self.0);
+        self.0.notify();
     }
 
     /// Removes the results.
     pub fn forget(&self) {
-        self.put(None);
-        self.0.tell();
+        self.replace_job(None);
+        self.0.notify();
     }
 
-    /// Call this when another run is opened. Work on the run before is given up.
+    /// Cancels an unfinished job that is not about this run. Call this when another run is opened.
     pub fn keep_to(&self, scenario: &Arc<Scenario>, seed: u64) {
-        let astray = |job: &Job<W>| job.task().is_some() && !job.is_about(scenario, seed);
-        if self.0.job.borrow().as_ref().is_some_and(astray) {
-            self.put(None);
+        let is_obsolete = |job: &Job<W>| job.task().is_some() && !job.is_about(scenario, seed);
+        if self.0.job.borrow().as_ref().is_some_and(is_obsolete) {
+            self.replace_job(None);
         }
     }
 
-    /// Replaces the work, and stops everything that was done for the old.
-    fn put(&self, job: Option<Job<W>>) {
+    /// Replaces the job, and stops the worker and the timer of the old one.
+    fn replace_job(&self, job: Option<Job<W>>) {
         self.0.worker.take();
-        self.0.piece.take();
+        self.0.next_slice.take();
         self.0.job.replace(job);
     }
 }
 
 impl<W: Work + 'static> Inner<W> {
-    fn tell(&self) {
+    fn notify(&self) {
         self.listener.emit(());
     }
 
-    /// The worker has made the runs, or has failed.
+    /// Handles the worker's result, which is `None` if the worker has failed.
     fn receive(this: &Rc<Self>, result: Option<TaskResult>) {
         if let Some(job) = this.job.borrow_mut().as_mut() {
             let is_first = !job.has_begun();
@@ -117,18 +117,18 @@ impl<W: Work + 'static> Inner<W> {
                 }
             }
         }
-        Inner::go_on(this);
-        this.tell();
+        Inner::run_next_task(this);
+        this.notify();
     }
 
     /// Starts the next runs, if there are any left.
-    fn go_on(this: &Rc<Self>) {
+    fn run_next_task(this: &Rc<Self>) {
         let job = this.job.borrow();
         let Some(task) = job.as_ref().and_then(Job::<W>::task) else {
             this.worker.take();
             return;
         };
-        // A trial has sentences and names in it, and a worker knows no language but English.
+        // A task with 0 seeds is a single trial. Its result has sentences and names in it, and a worker knows only English.
         let needs_language = task.seeds == 0 && is_translating();
         if !needs_language && let Some(worker) = &*this.worker.borrow() {
             let run = RunSpec::new(&task.scenario, task.seed);
@@ -138,18 +138,18 @@ impl<W: Work + 'static> Inner<W> {
             }
         }
         let weak = Rc::downgrade(this);
-        let piece = Timeout::new(0, move || {
+        let next_slice = Timeout::new(0, move || {
             let Some(this) = weak.upgrade() else { return };
             let mut job = this.job.take();
-            let news = job
+            let has_new_result = job
                 .as_mut()
-                .is_some_and(|job| job.go_on(PIECE_MS, &platform::now_ms));
+                .is_some_and(|job| job.go_on(SLICE_MS, &platform::now_ms));
             this.job.replace(job);
-            Inner::go_on(&this);
-            if news {
-                this.tell();
+            Inner::run_next_task(&this);
+            if has_new_result {
+                this.notify();
             }
         });
-        this.piece.replace(Some(piece));
+        this.next_slice.replace(Some(next_slice));
     }
 }

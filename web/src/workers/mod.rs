@@ -1,4 +1,4 @@
-//! Work outside the page's thread.
+//! Web workers, which do long jobs outside the page's thread. `requests` lists the jobs.
 
 pub(crate) mod exports;
 pub(crate) mod fixes;

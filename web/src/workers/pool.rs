@@ -1,4 +1,5 @@
-//! The workers that make the many runs of a [`Lab`] or a map: as many as the machine has processors, minus one for the page.
+//! A pool of web workers that simulate batches of seeds: one for each processor, minus one for the page.
+//! The batches come from the [`Lab`], which compares designs over many runs, or from another [`BatchSource`].
 
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -15,22 +16,22 @@ use crate::workers::worker::Worker;
 const WORKERS_MAX: usize = 6;
 
 thread_local! {
-    /// The lab stays while the visitor looks at a run.
+    /// Global, so that the lab's results survive while the user looks at a single run.
     static LAB: RefCell<Lab> = RefCell::default();
 }
 
 /// Reads or changes the lab.
-pub fn with_lab<T>(look: impl FnOnce(&mut Lab) -> T) -> T {
-    LAB.with_borrow_mut(look)
+pub fn with_lab<T>(access: impl FnOnce(&mut Lab) -> T) -> T {
+    LAB.with_borrow_mut(access)
 }
 
-/// What a pool works for.
+/// Supplies a pool with batches, and collects their results.
 pub trait BatchSource {
     /// The next runs to make, if there are any now.
     fn next_batch(&self) -> Option<SeedBatch>;
 
-    /// Takes the survey of a batch, which took `took_ms`. Returns whether it is the survey of that batch.
-    fn take(&self, batch: &SeedBatch, given: &Survey, took_ms: f64) -> bool;
+    /// Accepts the survey (the statistics) of a batch, which took `took_ms`. Returns whether the survey matches the batch.
+    fn take(&self, batch: &SeedBatch, survey: &Survey, took_ms: f64) -> bool;
 
     /// Takes back a batch that was not run.
     fn give_back(&self, batch: SeedBatch);
@@ -44,8 +45,8 @@ impl BatchSource for PageLab {
         with_lab(Lab::next_batch)
     }
 
-    fn take(&self, batch: &SeedBatch, given: &Survey, took_ms: f64) -> bool {
-        with_lab(|lab| lab.take(batch, given, took_ms)).is_ok()
+    fn take(&self, batch: &SeedBatch, survey: &Survey, took_ms: f64) -> bool {
+        with_lab(|lab| lab.take(batch, survey, took_ms)).is_ok()
     }
 
     fn give_back(&self, batch: SeedBatch) {
@@ -53,10 +54,10 @@ impl BatchSource for PageLab {
     }
 }
 
-/// A worker, and the batch that it runs, with the time at which it started.
+/// A worker, and the batch that it runs with its start time in milliseconds.
 struct Slot {
     worker: Worker,
-    runs: Option<(SeedBatch, f64)>,
+    running: Option<(SeedBatch, f64)>,
 }
 
 /// All workers. If this is dropped, they stop at once.
@@ -64,86 +65,91 @@ pub struct WorkerPool {
     source: Rc<dyn BatchSource>,
     slots: RefCell<Vec<Slot>>,
     /// Called after each result. The argument says whether the work goes on.
-    tell: Callback<bool>,
+    on_progress: Callback<bool>,
 }
 
 impl Drop for WorkerPool {
     fn drop(&mut self) {
-        let runs = self.slots.take().into_iter().filter_map(|slot| slot.runs);
-        runs.for_each(|(batch, _)| self.source.give_back(batch));
+        let slots = self.slots.take().into_iter();
+        let running = slots.filter_map(|slot| slot.running);
+        running.for_each(|(batch, _)| self.source.give_back(batch));
     }
 }
 
 impl WorkerPool {
     /// Starts the workers for the lab. Returns `None` if this page may not have any.
-    pub fn hire(tell: Callback<bool>) -> Option<Rc<WorkerPool>> {
-        WorkerPool::hire_for(Rc::new(PageLab), tell)
+    pub fn hire(on_progress: Callback<bool>) -> Option<Rc<WorkerPool>> {
+        WorkerPool::hire_for(Rc::new(PageLab), on_progress)
     }
 
-    /// The same for any source of batches.
-    pub fn hire_for(source: Rc<dyn BatchSource>, tell: Callback<bool>) -> Option<Rc<WorkerPool>> {
+    /// Starts the workers for any source of batches.
+    pub fn hire_for(
+        source: Rc<dyn BatchSource>,
+        on_progress: Callback<bool>,
+    ) -> Option<Rc<WorkerPool>> {
         let pool = Rc::new(WorkerPool {
             source,
             slots: RefCell::default(),
-            tell,
+            on_progress,
         });
-        for place in 0..workers() {
+        for index in 0..worker_count() {
             let weak = Rc::downgrade(&pool);
-            let heard = Callback::from(move |given: Option<Survey>| {
+            let on_result = Callback::from(move |survey: Option<Survey>| {
                 if let Some(pool) = weak.upgrade() {
-                    pool.hear(place, given);
+                    pool.handle_result(index, survey);
                 }
             });
-            let worker = Worker::spawn::<RunSurvey>(heard)?;
-            pool.slots.borrow_mut().push(Slot { worker, runs: None });
-            pool.go_on(place);
+            let worker = Worker::spawn::<RunSurvey>(on_result)?;
+            pool.slots.borrow_mut().push(Slot {
+                worker,
+                running: None,
+            });
+            pool.send_next_batch(index);
         }
         Some(pool)
     }
 
     /// Gives work to idle workers. Call this when there may be more work.
     pub fn wake(&self) {
-        let idle = |(place, slot): (usize, &Slot)| slot.runs.is_none().then_some(place);
-        let idle: Vec<usize> = self
-            .slots
-            .borrow()
-            .iter()
-            .enumerate()
-            .filter_map(idle)
-            .collect();
-        idle.into_iter().for_each(|place| self.go_on(place));
+        let count = self.slots.borrow().len();
+        for index in 0..count {
+            if self.slots.borrow()[index].running.is_none() {
+                self.send_next_batch(index);
+            }
+        }
     }
 
-    fn hear(&self, place: usize, given: Option<Survey>) {
-        let runs = self.slots.borrow_mut()[place].runs.take();
-        let Some((batch, since_ms)) = runs else {
+    fn handle_result(&self, index: usize, survey: Option<Survey>) {
+        let running = self.slots.borrow_mut()[index].running.take();
+        let Some((batch, started_ms)) = running else {
             return;
         };
-        let took_ms = platform::now_ms() - since_ms;
-        let is_taken = given.is_some_and(|given| self.source.take(&batch, &given, took_ms));
-        if !is_taken {
+        let took_ms = platform::now_ms() - started_ms;
+        let is_accepted = survey.is_some_and(|survey| self.source.take(&batch, &survey, took_ms));
+        if !is_accepted {
             self.source.give_back(batch);
-            return self.tell.emit(false);
+            return self.on_progress.emit(false);
         }
-        self.go_on(place);
-        let works = |slot: &Slot| slot.runs.is_some();
-        self.tell.emit(self.slots.borrow().iter().any(works));
+        self.send_next_batch(index);
+        let is_busy = |slot: &Slot| slot.running.is_some();
+        self.on_progress
+            .emit(self.slots.borrow().iter().any(is_busy));
     }
 
-    fn go_on(&self, place: usize) {
+    fn send_next_batch(&self, index: usize) {
         let Some(batch) = self.source.next_batch() else {
             return;
         };
-        let slot = &mut self.slots.borrow_mut()[place];
+        let slot = &mut self.slots.borrow_mut()[index];
         let (document, seeds) = (batch.document.clone(), batch.seeds.clone());
         match slot.worker.send(&RunSurvey { document, seeds }) {
-            Ok(()) => slot.runs = Some((batch, platform::now_ms())),
+            Ok(()) => slot.running = Some((batch, platform::now_ms())),
             Err(_) => self.source.give_back(batch),
         }
     }
 }
 
-fn workers() -> usize {
+fn worker_count() -> usize {
     let window = web_sys::window();
     let processors = window.map_or(1.0, |window| window.navigator().hardware_concurrency());
     (processors as usize)

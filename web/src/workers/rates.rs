@@ -1,4 +1,5 @@
-//! Measures the playground's rates in a worker, one batch at a time. If there can be no worker, the page does.
+//! Measures the playground's *rates* (statistics over many seeds) in two web workers, one batch of seeds at a time.
+//! If there can be no worker, the page does it.
 
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
@@ -15,15 +16,15 @@ use super::worker::Worker;
 use crate::app::context::{AppContext, AppProps, use_status};
 use crate::app::player::SLIDER_REST_MS;
 
-/// How long the page draws between two batches, if it has no worker.
-const BREAK_MS: u32 = 100;
+/// The pause between two batches, in which the page can render, if it has no worker.
+const PAUSE_MS: u32 = 100;
 /// How long a worker without work is kept. In live traffic it stays, so that rates follow a slider at once.
 const IDLE_MS: u32 = 3_000;
 
-struct Measuring {
+struct RateMeasurer {
     app: AppContext,
-    /// Whether it measures what the modes' rows and the cards show, and one half of the table of all modes or of
-    /// the chart. Otherwise it measures the other half.
+    /// The main measurer does the cards and the table beside the picture, and one half of "All modes" or of the chart.
+    /// The other one does the other half.
     is_main: bool,
     worker: RefCell<Option<Worker>>,
     /// Whether a worker could not be started, or has failed.
@@ -38,41 +39,41 @@ struct Measuring {
 #[component]
 pub fn Measurer(props: &AppProps) -> Html {
     let app = use_status(&props.app);
-    use_measuring(&app, true);
-    use_measuring(&app, false);
+    use_measurer(&app, true);
+    use_measurer(&app, false);
     Html::default()
 }
 
 #[hook]
-fn use_measuring(app: &AppContext, is_main: bool) {
-    let measuring = use_memo((), |()| Measuring::new(app.clone(), is_main));
+fn use_measurer(app: &AppContext, is_main: bool) {
+    let measurer = use_memo((), |()| RateMeasurer::new(app.clone(), is_main));
     let store = app.store();
     let in_force = store.status().map(|status| status.settings);
     use_effect_with((store.revision, store.rates.batches, in_force), move |_| {
         // Only live traffic has rates that follow a moving slider.
-        let waits = measuring.waits_for_slider();
-        if !waits {
-            measuring.go_on();
+        let should_wait = measurer.waits_for_slider();
+        if !should_wait {
+            measurer.start_next_batch();
         }
-        let resting = measuring.clone();
+        let idle = measurer.clone();
         let timers = (
-            waits.then(|| Timeout::new(SLIDER_REST_MS, move || measuring.go_on())),
-            Timeout::new(IDLE_MS, move || resting.stop_if_idle()),
+            should_wait.then(|| Timeout::new(SLIDER_REST_MS, move || measurer.start_next_batch())),
+            Timeout::new(IDLE_MS, move || idle.stop_if_idle()),
         );
         move || drop(timers)
     });
 }
 
-impl Measuring {
+impl RateMeasurer {
     fn new(app: AppContext, is_main: bool) -> Rc<Self> {
         Rc::<Self>::new_cyclic(|this| {
             let this = this.clone();
             let on_result = Callback::from(move |rates| {
                 if let Some(this) = this.upgrade() {
-                    this.store(rates);
+                    this.handle_result(rates);
                 }
             });
-            Measuring {
+            RateMeasurer {
                 app,
                 is_main,
                 worker: RefCell::default(),
@@ -83,9 +84,9 @@ impl Measuring {
         })
     }
 
-    fn store(&self, rates: Option<Rates>) {
+    fn handle_result(&self, rates: Option<Rates>) {
         match self.pending.take().zip(rates) {
-            // Storing it would render the page once more under the moving finger.
+            // Storing an outdated result would only render the page once more during the drag.
             Some(((batch, _), _)) if self.has_slid_past(&batch.settings) => {}
             Some(((batch, _), rates)) => {
                 let store = self.app.store();
@@ -104,7 +105,7 @@ impl Measuring {
             }
         }
         if !self.waits_for_slider() {
-            self.go_on();
+            self.start_next_batch();
         }
     }
 
@@ -116,6 +117,7 @@ impl Measuring {
         }
     }
 
+    /// Whether a slider that is being dragged in live traffic has already left the batch's settings.
     fn has_slid_past(&self, batch: &Playground) -> bool {
         let is_elsewhere = |now: &Playground| now.in_mode(batch.setup.mode).setup != batch.setup;
         self.app.store().is_dragging() && self.app.store().live_traffic().is_some_and(is_elsewhere)
@@ -125,34 +127,36 @@ impl Measuring {
         self.app.store().is_dragging() && self.app.store().live_traffic().is_none()
     }
 
-    fn go_on(&self) {
+    /// The next runs that the page needs from this measurer.
+    fn next_batch(&self) -> Option<Batch> {
         let store = self.app.store();
-        let idle = store
-            .playground()
-            .filter(|_| self.pending.borrow().is_none());
-        let Some(batch) = idle.and_then(|playground| {
-            let (selection, rates) = (&store.selection, &store.rates);
-            let in_force = store.status()?.settings;
-            let of_all_modes = || {
-                let (first, second) = Situation::ALL.split_at(2);
-                let own = if self.is_main { first } else { second };
-                let modes = selection.shown_modes(playground.setup.mode);
-                (store.picture == RunPicture::AllModes)
-                    .then(|| ModeTable::next_batch(playground, &modes, own, rates))?
-            };
-            // The faults at the end of the round come next, so that their rates are there in time.
-            let of_sidebar = || {
-                let mut all = [&in_force, playground].into_iter().filter(|_| self.is_main);
-                all.find_map(|settings| ModeRows::next_batch(settings, selection, rates))
-            };
-            let of_chart = || {
-                let has_chart =
-                    store.panel == Some(PanelTab::Often) && store.live_traffic().is_some();
-                let chart = has_chart.then(|| RateChart::of(&in_force))?;
-                chart.next_batch(rates, self.is_main.into())
-            };
-            of_all_modes().or_else(of_sidebar).or_else(of_chart)
-        }) else {
+        let (playground, selection, rates) = (store.playground()?, &store.selection, &store.rates);
+        let in_force = store.status()?.settings;
+        if store.picture == RunPicture::AllModes {
+            let (first, second) = Situation::ALL.split_at(2);
+            let situations = if self.is_main { first } else { second };
+            let modes = selection.shown_modes(playground.setup.mode);
+            if let Some(batch) = ModeTable::next_batch(playground, &modes, situations, rates) {
+                return Some(batch);
+            }
+        }
+        // The faults at the end of the round come after those in force, so that their rates are there in time.
+        let for_sidebar = |settings: &Playground| ModeRows::next_batch(settings, selection, rates);
+        if self.is_main
+            && let Some(batch) = for_sidebar(&in_force).or_else(|| for_sidebar(playground))
+        {
+            return Some(batch);
+        }
+        let has_chart = store.panel == Some(PanelTab::Often) && store.live_traffic().is_some();
+        let chart = has_chart.then(|| RateChart::of(&in_force))?;
+        chart.next_batch(rates, self.is_main.into())
+    }
+
+    fn start_next_batch(&self) {
+        if self.pending.borrow().is_some() {
+            return;
+        }
+        let Some(batch) = self.next_batch() else {
             return;
         };
         if self.worker.borrow().is_none() && !self.lacks_worker.get() {
@@ -164,14 +168,11 @@ impl Measuring {
             Address::of_playground(&batch.settings).to_string(),
             [batch.seeds.start, batch.seeds.end],
         );
-        let is_sent = self
-            .worker
-            .borrow()
-            .as_ref()
-            .is_some_and(|worker| worker.send(&request).is_ok());
-        let (on_result, own) = (self.on_result.clone(), batch.clone());
-        let timer =
-            (!is_sent).then(|| Timeout::new(BREAK_MS, move || on_result.emit(Some(own.measure()))));
+        let is_sent =
+            (self.worker.borrow().as_ref()).is_some_and(|worker| worker.send(&request).is_ok());
+        let (on_result, local) = (self.on_result.clone(), batch.clone());
+        let timer = (!is_sent)
+            .then(|| Timeout::new(PAUSE_MS, move || on_result.emit(Some(local.measure()))));
         self.pending.replace(Some((batch, timer)));
     }
 }

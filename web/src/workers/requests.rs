@@ -1,6 +1,6 @@
-//! What a worker can be asked, and what it answers. Both cross as JavaScript values, by `serde-wasm-bindgen`.
+//! The requests that the page sends to a web worker, and their responses. Both cross as JavaScript values, by `serde-wasm-bindgen`.
 //!
-//! To add a request, implement [`WorkerRequest`], and offer it in a part of the program (`app/chunks.rs`). If that part is not
+//! To add a request, implement [`WorkerRequest`], and offer it in a lazily loaded chunk (`app/chunks.rs`). If that chunk is not
 //! `tools`, name it in [`exports`](crate::workers::exports).
 
 use std::cell::RefCell;
@@ -29,7 +29,7 @@ use crate::platform::{self, files};
 
 /// A message to a worker.
 pub trait WorkerRequest: DeserializeOwned {
-    /// Its name in [`answer`](crate::workers::exports::answer).
+    /// The request's name in [`answer`](crate::workers::exports::answer).
     const NAME: &str;
 
     /// The message that comes back.
@@ -38,7 +38,7 @@ pub trait WorkerRequest: DeserializeOwned {
     /// Does the work. The error is for the console.
     fn answer(self) -> Result<Self::Response, String>;
 
-    /// The same, from and to JavaScript.
+    /// Calls [`Self::answer`], converting from and to JavaScript.
     fn serve(request: JsValue) -> Result<JsValue, JsValue> {
         to_js(&from_value::<Self>(request)?.answer()?)
     }
@@ -50,7 +50,7 @@ pub fn to_js(message: &impl Serialize) -> Result<JsValue, JsValue> {
     Ok(message.serialize(&serializer)?)
 }
 
-/// Answers the requests of the part `tools`.
+/// Answers the requests of the chunk `tools`.
 pub fn serve_tools(name: &str, request: JsValue) -> Result<JsValue, JsValue> {
     match name {
         RunTrial::NAME => RunTrial::serve(request),
@@ -77,7 +77,7 @@ impl WorkerRequest for RunTrial {
     }
 }
 
-/// Runs the playground with this address under these seeds.
+/// Measures a playground, given as its URL fragment, under the seeds `[first, end]`, of which `end` is excluded.
 #[derive(Serialize, Deserialize)]
 pub struct MeasureRates(pub String, pub [u32; 2]);
 
@@ -88,11 +88,8 @@ impl WorkerRequest for MeasureRates {
     fn answer(self) -> Result<Rates, String> {
         let MeasureRates(address, [first, end]) = self;
         let settings = Address::read(&address)?.to_playground()?;
-        Ok(Batch {
-            settings,
-            seeds: first..end,
-        }
-        .measure())
+        let seeds = first..end;
+        Ok(Batch { settings, seeds }.measure())
     }
 }
 
@@ -155,7 +152,7 @@ impl WorkerRequest for ListResults {
     }
 }
 
-/// Answers the requests of the part `surveys`.
+/// Answers the requests of the chunk `surveys`.
 pub fn serve_surveys(name: &str, request: JsValue) -> Result<JsValue, JsValue> {
     match name {
         RunSurvey::NAME => RunSurvey::serve(request),
@@ -175,14 +172,12 @@ pub struct JudgeHistory {
 
 impl WorkerRequest for JudgeHistory {
     const NAME: &str = "judge";
-    /// The error is for the visitor: it says why the file is not a history.
+    /// The error is for the user: it says why the file is not a history.
     type Response = Result<Judged, String>;
 
     fn answer(self) -> Result<Self::Response, String> {
-        Ok(history_report::judge_file(
-            &self.file.to_vec(),
-            self.has_one_primary,
-        ))
+        let bytes = self.file.to_vec();
+        Ok(history_report::judge_file(&bytes, self.has_one_primary))
     }
 }
 

@@ -1,7 +1,7 @@
-//! A worker that does long work outside the page's thread. It runs `web/js/page/worker.js` with the code that this page has
-//! compiled.
+//! A typed handle to a web worker. It runs `web/js/page/worker.js` with the WebAssembly module that this page has compiled.
 
 use ::exports::Format;
+use app_logic::store::PageState;
 use app_logic::worker_api::RunSpec;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
@@ -14,7 +14,6 @@ use yew::Callback;
 
 use crate::platform;
 use crate::workers::requests::{ExportRun, ExportedRun, WorkerRequest, to_js};
-use app_logic::store::PageState;
 
 /// The worker's script, which is next to the page.
 const SCRIPT: &str = "worker.js";
@@ -22,10 +21,10 @@ const SCRIPT: &str = "worker.js";
 /// The worker. If this is dropped, the worker stops at once.
 pub struct Worker {
     worker: web_sys::Worker,
-    /// The page's own script, as its tag names it.
+    /// The URL of the page's JavaScript, from the `data-js` attribute of its tag.
     js: String,
-    _heard: Closure<dyn FnMut(MessageEvent)>,
-    _failed: Closure<dyn FnMut()>,
+    _on_message: Closure<dyn FnMut(MessageEvent)>,
+    _on_error: Closure<dyn FnMut()>,
 }
 
 /// A request, and the program that answers it.
@@ -49,41 +48,41 @@ impl Drop for Worker {
 }
 
 impl Worker {
-    /// Starts a worker for requests of the type `R`. `heard` gets the responses in the order of the requests, and `None`
+    /// Starts a worker for requests of the type `R`. `on_response` gets the responses in the order of the requests, and `None`
     /// if something went wrong. This returns `None` if the page has no script of its own, or may not have workers, for
     /// example in a sandboxed frame.
-    pub fn spawn<R>(heard: Callback<Option<R::Response>>) -> Option<Self>
+    pub fn spawn<R>(on_response: Callback<Option<R::Response>>) -> Option<Self>
     where
         R: WorkerRequest<Response: DeserializeOwned + 'static>,
     {
-        Self::spawn_untyped(heard.reform(|response| from_value(response).ok()))
+        Self::spawn_untyped(on_response.reform(|response| from_value(response).ok()))
     }
 
-    /// `heard` gets `null` if something went wrong.
-    fn spawn_untyped(heard: Callback<JsValue>) -> Option<Self> {
+    /// `on_response` gets `null` if something went wrong.
+    fn spawn_untyped(on_response: Callback<JsValue>) -> Option<Self> {
         let document = web_sys::window()?.document()?;
         let js = document.query_selector("script[data-js]").ok().flatten()?;
         let js = js.get_attribute("data-js")?;
         let options = WorkerOptions::new();
         options.set_type(WorkerType::Module);
         let worker = web_sys::Worker::new_with_options(SCRIPT, &options).ok()?;
-        let heard = heard.reform(|response: JsValue| {
+        let on_response = on_response.reform(|response: JsValue| {
             // A worker loads the program again. After an update of the site, that fails.
             if response.is_null() {
                 platform::reload_if_outdated();
             }
             response
         });
-        let failed = heard.clone();
-        let heard = Closure::new(move |event: MessageEvent| heard.emit(event.data()));
-        let failed = Closure::new(move || failed.emit(JsValue::NULL));
-        worker.set_onmessage(Some(heard.as_ref().unchecked_ref()));
-        worker.set_onerror(Some(failed.as_ref().unchecked_ref()));
+        let on_failure = on_response.clone();
+        let on_message = Closure::new(move |event: MessageEvent| on_response.emit(event.data()));
+        let on_error = Closure::new(move || on_failure.emit(JsValue::NULL));
+        worker.set_onmessage(Some(on_message.as_ref().unchecked_ref()));
+        worker.set_onerror(Some(on_error.as_ref().unchecked_ref()));
         Some(Worker {
             worker,
             js,
-            _heard: heard,
-            _failed: failed,
+            _on_message: on_message,
+            _on_error: on_error,
         })
     }
 
@@ -101,21 +100,21 @@ impl Worker {
     }
 }
 
-/// Has a worker write the whole run of a store in this format, because a run may be long. `heard` gets `None` if something
+/// Has a worker write the whole run of a store in this format, because a run may be long. `on_response` gets `None` if something
 /// went wrong. If there can be no worker, the page writes the file itself.
 pub fn write_run(
     store: &PageState,
     format: Format,
-    heard: Callback<Option<ExportedRun>>,
+    on_response: Callback<Option<ExportedRun>>,
 ) -> Option<Worker> {
     let request = ExportRun {
         run: RunSpec::new(&store.scenario, store.seed),
         format: format.name().to_owned(),
     };
-    let worker = Worker::spawn::<ExportRun>(heard.clone());
+    let worker = Worker::spawn::<ExportRun>(on_response.clone());
     let worker = worker.filter(|worker| worker.send(&request).is_ok());
     if worker.is_none() {
-        heard.emit(request.answer().ok());
+        on_response.emit(request.answer().ok());
     }
     worker
 }

@@ -1,4 +1,5 @@
-//! The visitor's own faults, repairs and requests. They name copies by position, so they mean the same in every mode.
+//! The faults, repairs and requests that the user adds to a run of the playground by hand.
+//! They name replicas by position, so they mean the same in every replication mode.
 
 mod timing;
 
@@ -14,18 +15,18 @@ pub const ACTIONS_MAX: usize = 40;
 /// An action, and when it happens.
 #[derive(Clone, Debug, PartialEq)]
 pub struct TimedAction {
-    /// The operation that it follows, and by how long. With `None`, it has happened before playback begins.
+    /// The operation that the action follows, and by how long. With `None`, it has happened before playback begins.
     pub when: Option<Trigger>,
     /// What happens.
     pub action: Action,
 }
 
-/// Something that the visitor does.
+/// Something that the user does.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Action {
     /// What is done, and to whom.
     pub kind: ActionKind,
-    /// The other fields of its script entry, such as a written value. Only the core reads and validates them.
+    /// The other fields of the script entry, such as a written value. Only the simulator reads and validates them.
     pub(crate) arguments: Map<String, Json>,
 }
 
@@ -34,11 +35,11 @@ pub struct Action {
 pub enum ActionKind {
     /// A node stops.
     Crash(Target),
-    /// It starts again.
+    /// A crashed node starts again.
     Restart(Target),
     /// A node freezes.
     Pause(Target),
-    /// It goes on.
+    /// A frozen node continues.
     Resume(Target),
     /// A node's clock is wrong from now on.
     Skew(Target),
@@ -48,7 +49,7 @@ pub enum ActionKind {
     Slow(Links),
     /// Links work as usual again.
     Heal(Links),
-    /// All links do.
+    /// All links work as usual again.
     HealAll,
     /// The client with this name reads or writes.
     Request(String),
@@ -59,9 +60,9 @@ pub enum ActionKind {
 /// Whom an action hits.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Target {
-    /// The copy at this position. If there is a leader, the first one is at 0.
+    /// The replica at this position. If there is a leader, the first one is at 0.
     Replica(NodeId),
-    /// The leader. If a crash hits it in a mode without one, it is the copy that acknowledges Alice's write.
+    /// The leader. If a crash hits it in a mode without one, it is the replica that acknowledges Alice's write.
     Leader,
     /// A client, a region, a proxy or a failover manager.
     Named(String),
@@ -90,7 +91,7 @@ impl Links {
 }
 
 impl ActionKind {
-    /// Whether it is a fault that lasts until its repair.
+    /// Whether this is a fault that lasts until its repair.
     pub(crate) fn needs_repair(&self) -> bool {
         matches!(
             self,
@@ -98,7 +99,7 @@ impl ActionKind {
         )
     }
 
-    /// The action that ends it, if it lasts.
+    /// Returns the action that ends this fault, if it is a lasting one.
     fn repair(&self) -> Option<ActionKind> {
         Some(match self.clone() {
             Self::Crash(Target::Leader) => Self::Restart(Target::FIRST_LEADER),
@@ -122,7 +123,7 @@ impl ActionKind {
 }
 
 impl Playground {
-    /// The same without the visitor's actions.
+    /// Returns the playground without the user's actions.
     #[must_use]
     pub fn without_actions(&self) -> Self {
         Playground {
@@ -131,26 +132,24 @@ impl Playground {
         }
     }
 
-    /// Whether this action would repair the injected situation of live traffic, and no fault of the visitor's own.
+    /// Whether this action would repair the injected situation of live traffic, and no fault of the user's own.
     pub fn is_repaired_by(&self, action: &Action) -> bool {
-        let fits = matches!(
-            (
-                &action.kind,
-                self.lasting_injection().map(|last| last.situation)
-            ),
-            (
-                ActionKind::Restart(_),
+        let situation = self.lasting_injection().map(|last| last.situation);
+        let repairs_situation = match action.kind {
+            ActionKind::Restart(_) => matches!(
+                situation,
                 Some(Situation::LeaderCrashes | Situation::FollowerDown)
-            ) | (
-                ActionKind::Heal(_) | ActionKind::HealAll,
-                Some(Situation::NetworkSplits)
-            )
-        );
-        let is_for_own = |own: &TimedAction| own.action.kind.is_repaired_by(&action.kind);
-        fits && !self.unrepaired_actions().iter().any(is_for_own)
+            ),
+            ActionKind::Heal(_) | ActionKind::HealAll => {
+                situation == Some(Situation::NetworkSplits)
+            }
+            _ => false,
+        };
+        let is_repaired = |fault: &TimedAction| fault.action.kind.is_repaired_by(&action.kind);
+        repairs_situation && !self.unrepaired_actions().iter().any(is_repaired)
     }
 
-    /// The same with only the faults that are still in force at the end, and these from the start.
+    /// Keeps only the faults that are still in force at the end, and makes them apply from the start.
     #[must_use]
     pub fn with_lasting_faults(&self) -> Self {
         let mut actions = self.unrepaired_actions();
@@ -167,7 +166,7 @@ impl Playground {
         }
     }
 
-    /// The same live traffic, in which the visitor's faults end at a time. Their later actions are dropped.
+    /// Repairs the user's faults in live traffic at `at_us`, and drops the user's later actions.
     pub(crate) fn with_own_faults_repaired(&self, at_us: u64) -> Self {
         let mut next = self.clone();
         (next.actions).retain(|timed| timed.when.is_none_or(|when| when.wait_us <= at_us));

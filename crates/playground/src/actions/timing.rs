@@ -1,4 +1,4 @@
-//! When the visitor's actions happen.
+//! Times the user's actions (faults, repairs and requests) relative to the operations of a run.
 //!
 //! A write takes longer in one mode than in another, so a time would not mean the same in both. An action has a [`Trigger`]
 //! instead, such as "5 ms after Alice's payment is acknowledged". It counts from the start of its operation if `begun` is set,
@@ -17,8 +17,8 @@ use super::{Action, ActionKind, Target, TimedAction};
 use crate::{Activity, Film, Playground, Situation};
 
 impl TimedAction {
-    /// If the visitor crashes the leader during a round, the action remembers that role. After a switch to Leaderless,
-    /// it then still hits a copy that has the write.
+    /// If the user crashes the leader during a round, the action remembers that role. After a switch to Leaderless,
+    /// it then still hits a replica that has the write.
     pub(crate) fn new(round: &Scenario, mut action: Action, when: Option<Trigger>) -> Self {
         let has_leader = round.structure.kind != ProtocolKind::Leaderless;
         if has_leader && when.is_some() && action.kind == ActionKind::Crash(Target::FIRST_LEADER) {
@@ -42,7 +42,7 @@ impl Playground {
         }
     }
 
-    /// The read that ends a film, or the main write if there is none. URLs call it `read`.
+    /// The read that ends a film (the slow playback of one payment), or the main write if there is none. URLs call it `read`.
     pub fn last_operation(&self) -> OpId {
         // Alice reads after two writes, Bob reads twice, and Carol once.
         let (client, number) = match self.activity {
@@ -54,7 +54,7 @@ impl Playground {
         OpId { client, number }
     }
 
-    /// The same with one more action, just after the cursor of its run. Also returns that moment.
+    /// Inserts an action just after the cursor of `run`. Returns the new playground, and the action's trigger.
     pub fn with_action(&self, run: &dyn Run, action: Action) -> (Self, Trigger) {
         let when = self.trigger_at(run, run.now().after_us(1));
         let time = |trigger| trigger_time(run, trigger).unwrap_or(SimTime::ZERO);
@@ -64,11 +64,8 @@ impl Playground {
         let mut next = self.clone();
         if let Some(request) = self.request_id(run.scenario(), &action.kind, index) {
             // The client's later requests get the next higher number, so the triggers that name them must too.
-            for Trigger { op, .. } in next
-                .actions
-                .iter_mut()
-                .filter_map(|other| other.when.as_mut())
-            {
+            let triggers = next.actions.iter_mut().flat_map(|other| &mut other.when);
+            for Trigger { op, .. } in triggers {
                 if op.client == request.client && op.number >= request.number {
                     op.number += 1;
                 }
@@ -84,22 +81,15 @@ impl Playground {
         let ActionKind::Request(name) = kind else {
             return None;
         };
-        let client = ClientId(
-            round
-                .names
-                .clients
-                .iter()
-                .position(|client| client == name)? as u8,
-        );
-        let by_visitor = self.actions[..index]
-            .iter()
-            .filter(|earlier| earlier.action.kind == *kind)
-            .count();
+        let clients = &round.names.clients;
+        let client = ClientId(clients.iter().position(|client| client == name)? as u8);
+        let earlier = self.actions[..index].iter();
+        let by_user = earlier.filter(|timed| timed.action.kind == *kind).count();
         // If two pay at once, the script already has one request of Bob: his payment.
         let by_situation = u32::from(self.situation == Situation::TwoPay && client == BOB);
         Some(OpId {
             client,
-            number: OpId::SCRIPTED + by_situation + by_visitor as u32,
+            number: OpId::SCRIPTED + by_situation + by_user as u32,
         })
     }
 
@@ -122,7 +112,7 @@ impl Playground {
         }
     }
 
-    /// Counts from the latest start or end of an operation that has the same ID under any settings.
+    /// Returns a trigger that counts from the latest start or end of an operation that has the same ID under any settings.
     fn after_latest_operation(&self, run: &dyn Run, at: SimTime) -> Option<Trigger> {
         // A legacy round numbers its added requests differently.
         let are_requests_stable = !is_legacy_round(run.scenario());
@@ -149,7 +139,7 @@ impl Playground {
         })
     }
 
-    /// The same, ready to be played again. A film drops the faults that were repaired. A fault that came after the result
+    /// Prepares the actions for a replay. A film drops the faults that were repaired. A fault that came after the result
     /// would show nothing, so it moves to the start.
     #[must_use]
     pub fn with_replayable_actions(&self) -> Self {
@@ -168,11 +158,11 @@ impl Playground {
         let mut actions = self.unrepaired_actions();
         for TimedAction { when, action } in &mut actions {
             match &action.kind {
-                // That tests whether the write before it survives, so from here on nothing moves.
+                // This crash tests whether the write before it survives, so the actions from here on keep their times.
                 ActionKind::Crash(Target::Leader) => break,
                 _ if !when.is_some_and(is_after_result) => {}
                 fault if fault.needs_repair() => *when = None,
-                // It repairs the situation's own fault, which strikes just before the write.
+                // The restart repairs the situation's own fault, which strikes just before the write.
                 ActionKind::Restart(_) if is_follower_down => {
                     *when = Some(self.during_main_write(1))
                 }

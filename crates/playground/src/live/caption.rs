@@ -1,4 +1,5 @@
-//! The sentences above flowing traffic: the words for a [`Headline`], and its reason.
+//! The caption above live traffic: turns the [`Headline`] that applies at the cursor into a sentence, and adds a reason.
+//! [`Status`] describes the run on the screen, and [`LiveRates`] the statistics of many runs with the same settings.
 
 use narration::quantity::wait_words;
 use narration::{Caption, news};
@@ -6,7 +7,7 @@ use playback::episode::ALICE;
 use replication::promise::Promise;
 use replication::run::Run;
 use replication::scenario::{Ack, MemberWait, ProtocolKind, Scenario};
-use replication::trace::Kind;
+use replication::trace::{Kind, Record};
 use scene::SceneIndex;
 use text::language::sentences;
 use text::{tr, trn};
@@ -25,9 +26,11 @@ pub fn caption(
     let (faults, mode) = (news::faults(run, index), status.settings.setup.mode);
     let rates = cache.complete_live(&status.settings);
     let claim = Headline::at(status, selection, run, rates);
-    let mut loss = loss(status, (run, index));
+    let mut loss = loss_caption(status, run, index);
     let (headline, reason) = match (&claim, rates) {
-        (Headline::FaultWillCome(situation), _) => (coming_fault(*situation, mode), String::new()),
+        (Headline::FaultWillCome(situation), _) => {
+            (announce_fault(*situation, mode), String::new())
+        }
         (Headline::WritesAreLost, _) => {
             let Caption { headline, text } = loss.take().unwrap_or_default();
             (headline, text)
@@ -35,31 +38,32 @@ pub fn caption(
         (Headline::Counting, _) | (_, None) => {
             (tr!("Counting wrong reads…").to_owned(), String::new())
         }
-        (Headline::NoLeader, Some(rates)) => {
-            (tr!("Writes pause.").to_owned(), resumption(status, rates))
-        }
+        (Headline::NoLeader, Some(rates)) => (
+            tr!("Writes pause.").to_owned(),
+            resumption_note(status, rates),
+        ),
         (Headline::WriteFailed, Some(rates)) => {
             let who = round.names.client(ALICE);
             let headline = tr!("{who}’s last write got no “done”.");
-            (headline, resumption(status, rates))
+            (headline, resumption_note(status, rates))
         }
         (Headline::WriteWaits(client), Some(rates)) => {
             let who = round.names.client(*client);
             let headline = tr!("{who} is still waiting for “done”.");
-            (headline, resumption(status, rates))
+            (headline, resumption_note(status, rates))
         }
         (Headline::ReadWaits(client), Some(rates)) => {
             let who = round.names.client(*client);
             let headline = tr!("{who}’s read is still waiting.");
-            (headline, resumption(status, rates))
+            (headline, resumption_note(status, rates))
         }
         (Headline::Now(finding), Some(rates)) => (
-            present(finding, rates),
-            reason(finding, promise, status, rates, round),
+            present_tense(finding, rates),
+            finding_reason(finding, promise, status, rates, round),
         ),
         (Headline::Will(finding), Some(rates)) => (
-            prediction(finding).unwrap_or_else(|| present(finding, rates)),
-            reason(finding, promise, status, rates, round),
+            future_tense(finding).unwrap_or_else(|| present_tense(finding, rates)),
+            finding_reason(finding, promise, status, rates, round),
         ),
         (Headline::Promise(outlook), Some(rates)) => {
             let reason = match outlook {
@@ -74,53 +78,57 @@ pub fn caption(
         }
     };
     let text = sentences(&[
-        round_news(status, &claim),
+        new_round_note(status, &claim),
         faults,
         loss.map(|loss| loss.headline).unwrap_or_default(),
         reason,
-        handover(status, promise).to_owned(),
+        handover_note(status, promise).to_owned(),
         arrangement(round).to_owned(),
     ]);
     Caption { headline, text }
 }
 
 /// Says that a round is new, and which fault it will meet, unless the headline does.
-fn round_news(status: &Status, headline: &Headline) -> String {
-    let is_said = matches!(headline, Headline::FaultWillCome(_));
-    let coming = (status.coming.filter(|_| !is_said))
-        .map(|coming| coming_fault(coming.situation, status.settings.setup.mode));
-    let begins = match (status.is_new_round, status.has_coming_action) {
-        (false, _) => "",
-        (true, false) => tr!("A new round has begun."),
-        (true, true) => tr!("A new round has begun, and your faults will strike again."),
+fn new_round_note(status: &Status, headline: &Headline) -> String {
+    let begins = if !status.is_new_round {
+        ""
+    } else if status.has_coming_action {
+        tr!("A new round has begun, and your faults will strike again.")
+    } else {
+        tr!("A new round has begun.")
     };
-    sentences(&[begins, &coming.unwrap_or_default()])
+    let fault = match (headline, status.coming) {
+        (Headline::FaultWillCome(_), _) | (_, None) => String::new(),
+        (_, Some(coming)) => announce_fault(coming.situation, status.settings.setup.mode),
+    };
+    sentences(&[begins, &fault])
 }
 
-/// The writes that this round has lost. It names only one of Alice's that the picture has shown.
-fn loss(status: &Status, (run, index): (&dyn Run, &SceneIndex)) -> Option<Caption> {
+/// Describes the writes that this round has lost. A write is named only if it is Alice's only loss, and the picture has shown it.
+fn loss_caption(status: &Status, run: &dyn Run, index: &SceneIndex) -> Option<Caption> {
     let violations = status.losses.iter().map(|loss| &run.violations()[*loss]);
-    let of_alice = |violation| {
-        let (op, ..) = harm::lost_post(run, violation)?;
-        let mut records = run.records().iter();
-        let ended =
-            records.find(|record| matches!(record.kind, Kind::Ended { op: of, .. } if of == op));
-        (op.client == ALICE).then(|| (violation, ended.is_none_or(|end| end.at >= FIRST_IN_SIGHT)))
+    let lost_by_alice = |violation| {
+        let write = harm::lost_post(run, violation)?.op;
+        let ends_write =
+            |record: &&Record| matches!(record.kind, Kind::Ended { op, .. } if op == write);
+        let end = run.records().iter().find(ends_write);
+        let was_visible = end.is_none_or(|end| end.at >= FIRST_IN_SIGHT);
+        (write.client == ALICE).then_some((violation, was_visible))
     };
-    let alices = Vec::from_iter(violations.filter_map(of_alice));
-    let mut caption = match (&alices[..], status.losses.len()) {
-        (_, 0) => return None,
-        ([(only, true)], _) => harm::caption(run, index, only),
-        ([] | [_], _) => Caption {
+    let alices_losses = Vec::from_iter(violations.filter_map(lost_by_alice));
+    let mut caption = match &alices_losses[..] {
+        _ if status.losses.is_empty() => return None,
+        [(only, was_visible)] if *was_visible => harm::caption(run, index, only),
+        [] | [_] => Caption {
             headline: tr!("A saved write is lost.").to_owned(),
             text: String::new(),
         },
-        (_, _) => Caption {
+        _ => Caption {
             headline: trn!(
-                alices.len(),
+                alices_losses.len(),
                 "{count} of Alice’s questions is lost.",
                 "{count} of Alice’s questions are lost.",
-                count = alices.len()
+                count = alices_losses.len()
             ),
             text: tr!("They were “done”, but the copies that go on do not have them.").to_owned(),
         },
@@ -132,7 +140,7 @@ fn loss(status: &Status, (run, index): (&dyn Run, &SceneIndex)) -> Option<Captio
 }
 
 /// Says how Bob can answer a question that his side of a split does not have.
-fn handover(status: &Status, promise: Promise) -> &'static str {
+fn handover_note(status: &Status, promise: Promise) -> &'static str {
     let is_answering = status.settings.situation() == Situation::NetworkSplits
         && status.service.write == Some(Attempt::Succeeded);
     if promise == Promise::ConsistentPrefix && is_answering {
@@ -142,7 +150,7 @@ fn handover(status: &Status, promise: Promise) -> &'static str {
     }
 }
 
-fn present(finding: &Finding, rates: &LiveRates) -> String {
+fn present_tense(finding: &Finding, rates: &LiveRates) -> String {
     match finding {
         Finding::LosesWrites => tr!("A saved write can get lost.").to_owned(),
         Finding::NoService => tr!("Nobody can write or read.").to_owned(),
@@ -156,7 +164,7 @@ fn present(finding: &Finding, rates: &LiveRates) -> String {
 }
 
 /// `None` for a finding that claims no event.
-fn prediction(finding: &Finding) -> Option<String> {
+fn future_tense(finding: &Finding) -> Option<String> {
     Some(match finding {
         Finding::NoService => tr!("Writes and reads will fail.").to_owned(),
         Finding::NoWrites => tr!("Writes will fail.").to_owned(),
@@ -167,7 +175,7 @@ fn prediction(finding: &Finding) -> Option<String> {
     })
 }
 
-fn coming_fault(situation: Situation, mode: Mode) -> String {
+fn announce_fault(situation: Situation, mode: Mode) -> String {
     match (situation, mode) {
         (Situation::NetworkSplits, _) => tr!("The network will split."),
         (Situation::LeaderCrashes, Mode::Leaderless) => {
@@ -183,7 +191,7 @@ fn coming_fault(situation: Situation, mode: Mode) -> String {
 }
 
 /// Says that writes will go on, if they do in this run.
-fn resumption(status: &Status, rates: &LiveRates) -> String {
+fn resumption_note(status: &Status, rates: &LiveRates) -> String {
     match rates.outage_us() {
         _ if !status.service.has_later_write => String::new(),
         Some(us @ 1..) if status.leadership.vacancy.is_some() => {
@@ -197,7 +205,7 @@ fn resumption(status: &Status, rates: &LiveRates) -> String {
 }
 
 /// The smaller line below a finding.
-fn reason(
+fn finding_reason(
     finding: &Finding,
     promise: Promise,
     status: &Status,
@@ -217,7 +225,7 @@ fn reason(
                 .to_owned()
         }
         Finding::NoService | Finding::NoWrites | Finding::NoReads => {
-            needed_copies(status, round, finding)
+            quorum_reason(status, round, finding)
         }
         Finding::SurvivesCrash => match rates.outage_us() {
             Some(0) => tr!("The other copies go on without a pause.").to_owned(),
@@ -231,8 +239,8 @@ fn reason(
     }
 }
 
-/// Why requests stop, if too few copies are the reason.
-fn needed_copies(status: &Status, round: &Scenario, finding: &Finding) -> String {
+/// Why requests stop, if too few replicas are the reason.
+fn quorum_reason(status: &Status, round: &Scenario, finding: &Finding) -> String {
     let Setup { w, r, .. } = Setup::of(round);
     let needs_election = round.structure.kind == ProtocolKind::SingleLeader
         && round.structure.managers == 0
@@ -247,7 +255,7 @@ fn needed_copies(status: &Status, round: &Scenario, finding: &Finding) -> String
     }
 }
 
-/// Whether a write never settles for fewer than W copies.
+/// Whether a write never settles for fewer than W replicas.
 fn ack_rule_is_strict(round: &Scenario) -> bool {
     match round.settings.ack {
         _ if round.structure.kind == ProtocolKind::Leaderless => true,

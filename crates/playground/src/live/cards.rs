@@ -1,4 +1,4 @@
-//! The cards below live traffic, one for each promise. The page and saved pictures both show them.
+//! Builds the cards below live traffic, which say how often each promise (consistency guarantee) breaks over many runs.
 
 use replication::promise::Promise;
 use replication::run::Run;
@@ -9,13 +9,13 @@ use super::{LiveRates, Outlook, lane_of};
 use crate::summary::unbroken;
 use crate::{Card, RateCache, Selection, Standing, Status};
 
-/// The cards of a selection at a round's cursor. `lit` has the violations in the picture's span of time.
+/// Returns the selected cards at the cursor, for the page or a saved picture. `visible_harms` are the violations in the picture.
 pub fn cards(
     status: &Status,
     selection: &Selection,
     run: &dyn Run,
     cache: &RateCache,
-    lit: &[Harm],
+    visible_harms: &[Harm],
 ) -> Vec<Card> {
     let playground = &status.settings;
     let rates = cache.live(playground);
@@ -24,19 +24,19 @@ pub fn cards(
         .flatten();
     let card = |promise: Promise| {
         let outlook = rates.map(|rates| Outlook::of(promise, rates, status));
-        let (standing, rate) = match &outlook {
-            Some(outlook) => rate(promise, outlook),
+        let (verdict, rate) = match &outlook {
+            Some(outlook) => (verdict_for(outlook), rate_text(promise, outlook)),
             None => (Standing::Untested, "…".to_owned()),
         };
         let steady = rates.filter(|rates| rates.is_complete() && !status.is_recovering);
         let note = steady
             .zip(fault_free)
             .and_then(|(rates, fault_free)| why_rarer(promise, rates, fault_free, status));
-        let harm = lit.iter().rfind(|harm| harm.promise == promise);
+        let harm = visible_harms.iter().rfind(|harm| harm.promise == promise);
         let victim = harm.map(|harm| run.scenario().names.client(harm.victim));
         Card {
             promise,
-            standing,
+            standing: verdict,
             short_rate: outlook.and_then(short_rate).unwrap_or_else(|| rate.clone()),
             rate,
             rule: note.unwrap_or(Card::usual_rule(promise)).to_owned(),
@@ -47,33 +47,35 @@ pub fn cards(
     selection.cards().into_iter().map(card).collect()
 }
 
-fn rate(promise: Promise, outlook: &Outlook) -> (Standing, String) {
+fn rate_text(promise: Promise, outlook: &Outlook) -> String {
     let is_alices = promise == Promise::ReadYourWrites;
-    let rate = match outlook {
+    match outlook {
         Outlook::Breaks(percent) | Outlook::WillBreak(percent) => {
             let percent = unbroken(percent);
-            match (matches!(outlook, Outlook::Breaks(_)), is_alices) {
-                (true, true) => tr!("broken in {percent} of Alice’s reads"),
-                (true, false) => tr!("broken in {percent} of Carol’s reads"),
-                (false, true) => tr!("will break in {percent} of Alice’s reads"),
-                (false, false) => tr!("will break in {percent} of Carol’s reads"),
+            match outlook {
+                Outlook::Breaks(_) if is_alices => tr!("broken in {percent} of Alice’s reads"),
+                Outlook::Breaks(_) => tr!("broken in {percent} of Carol’s reads"),
+                _ if is_alices => tr!("will break in {percent} of Alice’s reads"),
+                _ => tr!("will break in {percent} of Carol’s reads"),
             }
         }
         Outlook::BrokenHere => tr!("broken in this run").to_owned(),
         Outlook::Guaranteed => tr!("✓ always kept").to_owned(),
         Outlook::Unseen => tr!("kept so far, but no guarantee").to_owned(),
         Outlook::Untested => tr!("no read is answered").to_owned(),
-    };
-    let standing = match outlook {
+    }
+}
+
+fn verdict_for(outlook: &Outlook) -> Standing {
+    match outlook {
         Outlook::Guaranteed => Standing::Guaranteed,
         Outlook::Unseen => Standing::Lucky,
         Outlook::Untested => Standing::Untested,
         _ => Standing::Broken,
-    };
-    (standing, rate)
+    }
 }
 
-/// The headline says what the chosen rate is a share of. `None` if the rate is short as it is.
+/// The rate for a narrow card. It leaves out whose reads are counted, which the headline says. `None` if the rate is short already.
 fn short_rate(outlook: Outlook) -> Option<String> {
     Some(match outlook {
         Outlook::Breaks(percent) => tr!("broken in {percent}", percent = unbroken(&percent)),
@@ -85,7 +87,7 @@ fn short_rate(outlook: Outlook) -> Option<String> {
     })
 }
 
-/// Says why, if a fault has made violations rarer. Students don't expect that.
+/// Gives the reason if a fault has made violations rarer. Students don't expect that.
 fn why_rarer(
     promise: Promise,
     rates: &LiveRates,

@@ -1,7 +1,7 @@
-//! What the headline of live traffic claims.
+//! Decides what the headline above live traffic says. `caption.rs` turns the decision into a sentence.
 //!
-//! It is about the chosen promise, unless requests fail or a fault is news. The rates describe the system after it has got over
-//! its faults. So a finding is a prediction until the run on the screen has come that far.
+//! The headline is about the chosen promise (consistency guarantee), unless requests fail or a fault is recent. A [`Finding`] comes
+//! from the rates of many runs, after they have recovered from their faults. So it is a prediction until this run has come that far.
 
 use replication::primitives::ids::ClientId;
 use replication::promise::Promise;
@@ -14,7 +14,7 @@ use crate::{Attempt, Selection, Situation, Status};
 const STALLED_WAITS: u64 = 4;
 const STALLED_MIN_US: u64 = 1_000_000;
 
-/// The first of these that is true at the cursor.
+/// The subject of the headline: the first variant that is true at the cursor.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Headline {
     /// This situation is about to strike.
@@ -29,27 +29,26 @@ pub enum Headline {
     WriteFailed,
     /// This client's write takes much longer than usual.
     WriteWaits(ClientId),
-    /// The same for a read.
+    /// This client's read takes much longer than usual.
     ReadWaits(ClientId),
     /// The rates have this finding about a fault, and the run agrees.
     Now(Finding),
     /// The rates have this finding, but the run does not show it yet.
     Will(Finding),
-    /// The chosen promise stands like this.
+    /// Whether the chosen promise holds.
     Promise(Outlook),
 }
 
 impl Headline {
-    /// That at a run's cursor. `rates` are the complete ones of [`Status::settings`].
+    /// Picks the headline at a run's cursor. `rates` are the complete ones of [`Status::settings`].
     pub fn at(
         status: &Status,
         selection: &Selection,
         run: &dyn Run,
         rates: Option<&LiveRates>,
     ) -> Self {
-        // A figure without cards is about its fault.
-        let stays_with_fault = selection.cards().is_empty();
-        let is_about_fault = status.is_fault_news || stays_with_fault;
+        // An embedded figure that shows no promise's card is always about its fault.
+        let is_about_fault = status.is_fault_news || selection.cards().is_empty();
         let rates = match (status.coming, rates) {
             (Some(coming), _) if coming.is_imminent => {
                 return Self::FaultWillCome(coming.situation);
@@ -59,37 +58,37 @@ impl Headline {
             (_, Some(rates)) => rates,
         };
         let (promise, service) = (selection.chosen(), status.service);
+        let reports_loss = rates.runs_with_loss > 0 && is_about_fault;
         let fails = |last| last == Some(Attempt::Failed);
         let finding = rates.finding_in_picture(status.settings.situation(), promise);
-        let has_stopped = match finding {
-            Finding::NoService => Some(fails(service.write) && fails(service.read)),
-            Finding::NoWrites | Finding::AliceCutOff => Some(fails(service.write)),
-            Finding::NoReads => Some(fails(service.read)),
-            Finding::RequestsFail(_) => Some(has_failure(status, run, promise)),
-            _ => None,
-        };
-        match has_stopped {
-            Some(true) => Self::Now(finding),
-            None if status.leadership.vacancy.is_some() => Self::NoLeader,
-            None if fails(service.write) => Self::WriteFailed,
-            None if let Some(request) = longest_waiting(status, run, promise, rates) => {
-                if request.is_write {
+        let shows_outage = match finding {
+            Finding::NoService => fails(service.write) && fails(service.read),
+            Finding::NoWrites | Finding::AliceCutOff => fails(service.write),
+            Finding::NoReads => fails(service.read),
+            Finding::RequestsFail(_) => has_failure(status, run, promise),
+            // The rates predict no outage, but this run may be in a temporary one.
+            _ if status.leadership.vacancy.is_some() => return Self::NoLeader,
+            _ if fails(service.write) => return Self::WriteFailed,
+            _ if let Some(request) = longest_waiting(status, run, promise, rates) => {
+                return if request.is_write {
                     Self::WriteWaits(request.op.client)
                 } else {
                     Self::ReadWaits(request.op.client)
-                }
+                };
             }
-            // Without a fault, there is nothing to wait for.
-            Some(false) if !status.settings.has_lasting_fault() => Self::Now(finding),
-            _ if rates.runs_with_loss > 0 && is_about_fault => Self::Now(Finding::LosesWrites),
-            Some(false) => Self::Will(finding),
-            None if finding == Finding::SurvivesCrash
-                && is_about_fault
-                && status.losses.is_empty() =>
-            {
-                Self::Now(finding)
+            _ if reports_loss => return Self::Now(Finding::LosesWrites),
+            Finding::SurvivesCrash if is_about_fault && status.losses.is_empty() => {
+                return Self::Now(finding);
             }
-            None => Self::Promise(Outlook::of(promise, rates, status)),
+            _ => return Self::Promise(Outlook::of(promise, rates, status)),
+        };
+        // Without a fault, there is nothing to wait for.
+        if shows_outage || !status.settings.has_lasting_fault() {
+            Self::Now(finding)
+        } else if reports_loss {
+            Self::Now(Finding::LosesWrites)
+        } else {
+            Self::Will(finding)
         }
     }
 }
@@ -114,8 +113,8 @@ fn longest_waiting(
         } else {
             rates.read_wait_us()
         };
-        let patience_us = STALLED_MIN_US.max(STALLED_WAITS * usual_us.unwrap_or(0));
-        (request.start.after_us(patience_us)..request.end).contains(&run.now())
+        let threshold_us = STALLED_MIN_US.max(STALLED_WAITS * usual_us.unwrap_or(0));
+        (request.start.after_us(threshold_us)..request.end).contains(&run.now())
     };
     let stalled = Requests::drawn(run, promise).filter(is_stalled);
     stalled.min_by_key(|request| request.start)

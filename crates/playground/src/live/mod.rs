@@ -3,10 +3,9 @@
 //! Nothing is staged: no message is delayed and no read is routed. The traffic is a sequence of rounds with consecutive
 //! seeds. Each begins with a warm-up that is not played, so the picture is never empty.
 //!
-//! There is a *card* for each promise of [`run_index::PICTURED`]: read-your-writes, monotonic reads and consistent prefix. One of them is
-//! *chosen*: the picture, the headline and the table of modes are about that. A *lane* is the index of one of these, after the URL
-//! parameter `lanes` that lists the cards. A read is *stale* if it misses a write that was acknowledged before it began, whoever
-//! wrote that.
+//! There is a *card* for each promise of [`READ_PROMISES`]: read-your-writes, monotonic reads and consistent prefix. One of them is
+//! *chosen*: the picture, the headline and the table of modes are about that. A *lane* is an index into that list, named after the URL
+//! parameter `lanes`. A read is *stale* if it misses anybody's write that was acknowledged before the read began.
 
 mod caption;
 mod cards;
@@ -19,37 +18,25 @@ mod requests;
 mod summary;
 mod tolerance;
 
-use replication::primitives::time::SimTime;
 use replication::promise::Promise;
 use run_index::READ_PROMISES;
-use scene::traffic::SPAN_US;
 
 use crate::Playground;
+use crate::live_times::REPEATED_FAULTS;
+pub use crate::live_times::{FIRST_IN_SIGHT, ROUND_MS_MAX, WARM_UP};
 
 pub use caption::caption;
 pub use cards::cards;
 pub use chart::{ChartDrawing, Measure, RateChart};
 pub use headline::Headline;
-pub use outlook::{Breaks, Outlook};
-pub(crate) use promise_caption::quorums_overlap;
+pub use outlook::Outlook;
 pub(crate) use rates::next_seeds;
 pub use rates::{LiveRates, SEEDS};
 pub use requests::{Request, RequestResult, Requests};
 pub use summary::Finding;
 pub use tolerance::Tolerance;
 
-/// Where playback of a round begins.
-pub const WARM_UP: SimTime = SimTime(10_000_000);
-/// A round is made longer while the system recovers from an injection, but only up to this.
-pub const ROUND_MS_MAX: u64 = 120_000;
-/// The left edge of a round's first picture.
-pub const FIRST_IN_SIGHT: SimTime = SimTime(WARM_UP.0 - SPAN_US);
-/// When faults strike in the rounds that are measured. A usual failover is over before the warm-up is.
-pub(crate) const EARLIER_FAULTS_MS: u64 = 3_000;
-/// When the faults of the last round strike again. Until then, the caption says that the round is new.
-pub(crate) const REPEATED_FAULTS: SimTime = SimTime(WARM_UP.0 + 1_200_000);
-
-/// The index of a promise in [`PICTURED`].
+/// The index of a promise in [`READ_PROMISES`].
 ///
 /// # Panics
 /// If it has no card.
@@ -59,7 +46,7 @@ pub fn lane_of(promise: Promise) -> usize {
 }
 
 impl Playground {
-    /// The round of live traffic after this one: it has the next seed, and the faults that are not repaired strike again in sight.
+    /// The next round of live traffic: it has the next seed, and the faults that are not repaired strike again after the warm-up.
     #[must_use]
     pub fn next_round(&self) -> Self {
         let mut next = self.with_lasting_faults();
@@ -73,18 +60,18 @@ impl Playground {
         next
     }
 
-    /// Whether a situation or a fault of the visitor's own is still in force.
+    /// Whether a situation or a fault of the user's own is still in force.
     pub fn has_lasting_fault(&self) -> bool {
         self.with_lasting_faults() != self.fault_free_traffic()
     }
 
     /// Whether the same faults are still in force in both.
     pub fn has_lasting_faults_of(&self, other: &Self) -> bool {
-        let [own, other] = [self, other].map(Self::with_lasting_faults);
-        (own.injections, own.actions) == (other.injections, other.actions)
+        let [this, other] = [self, other].map(Self::with_lasting_faults);
+        (this.injections, this.actions) == (other.injections, other.actions)
     }
 
-    /// The same traffic without any fault.
+    /// Removes all injections and actions.
     pub(crate) fn fault_free_traffic(&self) -> Self {
         Playground {
             injections: Vec::new(),

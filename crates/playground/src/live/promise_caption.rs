@@ -1,13 +1,13 @@
-//! The sentences about the chosen promise: how often it breaks, and why it does or does not.
+//! The caption of live traffic for one promise (consistency guarantee): how often it breaks, and why it does or does not.
+//! Alice's reads test read-your-writes, and Carol's test monotonic reads and consistent prefix. “Done” means acknowledged.
 
 use replication::promise::Promise::{self, ConsistentPrefix, MonotonicReads, ReadYourWrites};
-use replication::scenario::{Ack, ProtocolKind, QuorumScope, ReadPolicy, Scenario};
+use replication::scenario::{Ack, ProtocolKind, ReadPolicy, Scenario};
 use text::tr;
 
 use super::{LiveRates, Outlook, SEEDS};
-use crate::Setup;
+use crate::setup::{Setup, quorums_overlap};
 
-/// The headline of a promise.
 pub(super) fn headline(promise: Promise, outlook: &Outlook) -> String {
     let title = tr(promise.title());
     match (outlook, promise) {
@@ -36,7 +36,7 @@ pub(super) fn headline(promise: Promise, outlook: &Outlook) -> String {
     }
 }
 
-/// The smaller line below that, while no link is cut.
+/// The smaller line below the headline, while no link is cut.
 pub(super) fn reason(
     promise: Promise,
     outlook: &Outlook,
@@ -114,13 +114,4 @@ fn why_broken(promise: Promise, rates: &LiveRates, round: &Scenario) -> &'static
         }
         _ => tr!("“Done” waits for only some copies, and a read can ask another one."),
     }
-}
-
-/// Whether W + R > N. `None` if there is a leader, or if sloppy or regional quorums count otherwise.
-pub(crate) fn quorums_overlap(round: &Scenario) -> Option<bool> {
-    let settings = &round.settings;
-    let is_plain = round.structure.kind == ProtocolKind::Leaderless
-        && !settings.sloppy
-        && [settings.write_quorum, settings.read_quorum] == [QuorumScope::All; 2];
-    is_plain.then(|| settings.overlap(&round.structure))
 }

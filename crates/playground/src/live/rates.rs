@@ -1,4 +1,5 @@
-//! Counts the stale reads, the violations, the failed requests and the waits of live traffic, over many rounds.
+//! Counts the stale reads, the violations, the failed requests and the waits of live traffic, over many rounds (seeds).
+//! Alice and Bob write, and Alice and Carol read. A *lane* is an index into [`READ_PROMISES`], the consistency guarantees for reads.
 
 use std::ops::Range;
 
@@ -15,10 +16,9 @@ use scene::traffic::{draws_requests, reader_of};
 use serde::{Deserialize, Serialize};
 
 use super::{Request, RequestResult, Requests};
-use crate::payment::stored_write;
+use crate::records::{is_fault, stored_write};
 use crate::scenario::live::steady_from_ms;
 use crate::share::Durations;
-use crate::status::is_fault;
 use crate::{Playground, Share};
 
 /// The rounds behind a complete rate.
@@ -34,23 +34,23 @@ pub struct LiveRates {
     pub runs: u32,
     /// How many of them lost an acknowledged write, at any time.
     pub runs_with_loss: u32,
-    /// Whether no run at all can lose one.
+    /// Whether the settings guarantee that no acknowledged write is lost.
     pub is_durable: bool,
     /// The answered reads that are stale in at least one key.
     pub stale: Share,
-    /// Whether no run at all has one.
+    /// Whether the settings guarantee that no read is stale.
     pub is_never_stale: bool,
-    /// For each promise of [`PICTURED`]: the answered reads in its picture that break it, of those that can.
+    /// By lane: the share of the answered reads that break the promise, among those that test it and are in its picture.
     pub lanes: [Share; 3],
-    /// For each of these promises: whether no run at all can break it for that reader.
+    /// By lane: whether the settings guarantee the promise to its reader.
     pub guaranteed: [bool; 3],
-    /// For each of these promises: the lowest seed that breaks it.
+    /// By lane: the lowest seed that breaks the promise.
     breaking_seeds: [Option<u32>; 3],
     /// The reads of Alice, and those of Carol, that were rejected or timed out.
     failed_reads: [Share; 2],
-    /// The same for the writes of Alice, and for those of Bob.
+    /// The failed writes of Alice, and those of Bob.
     failed_writes: [Share; 2],
-    /// The fewest copies that had a write when it was acknowledged.
+    /// The fewest replicas that had a write when it was acknowledged.
     pub fewest_copies: Option<u32>,
     read_waits: Durations,
     write_waits: Durations,
@@ -71,10 +71,8 @@ impl LiveRates {
                 rates.is_never_stale = is_never_stale(round, ALICE) && is_never_stale(round, CAROL);
                 rates.is_durable = is_guaranteed(round, Promise::NoAckedWriteLost, ALICE);
             }
-            rates.count_run(
-                run.as_ref(),
-                SimTime(1000 * steady_from_ms(playground, round)),
-            );
+            let steady_from = SimTime(1000 * steady_from_ms(playground, round));
+            rates.count_run(run.as_ref(), steady_from);
         }
         rates
     }
@@ -96,19 +94,19 @@ impl LiveRates {
 
     /// The writes that were rejected or timed out.
     pub fn failed_writes(&self) -> Share {
-        let [mut all, of_bob] = self.failed_writes;
-        all.add(of_bob);
+        let [mut all, bobs] = self.failed_writes;
+        all.add(bobs);
         all
     }
 
-    /// The same for reads and writes together.
+    /// The reads and writes that were rejected or timed out.
     pub fn failed(&self) -> Share {
         let mut all = self.failed_writes();
         self.failed_reads.iter().for_each(|reads| all.add(*reads));
         all
     }
 
-    /// The same for the requests in the picture of a promise.
+    /// The failed requests among those that the picture of a promise draws.
     pub(super) fn failed_in_picture(&self, promise: Promise) -> Share {
         let mut all = Share::default();
         for (clients, are_reads, shares) in [
@@ -126,8 +124,8 @@ impl LiveRates {
 
     /// Whether all of Alice's writes fail, although the system accepts writes from others. Bob then has nothing to answer.
     pub(super) fn is_alice_cut_off(&self) -> bool {
-        let of_alice = self.failed_writes[0];
-        of_alice.part == of_alice.whole && self.outage_us().is_some()
+        let [alices, _] = self.failed_writes;
+        alices.part == alices.whole && self.outage_us().is_some()
     }
 
     /// Whether everybody was answered, nothing was lost, and no read was stale.
@@ -235,9 +233,9 @@ fn stale_reads(records: &[Record]) -> Vec<OpId> {
     reads
 }
 
-/// The fewest copies that had a write when it was acknowledged, from a moment on.
+/// The fewest replicas that had a write when it was acknowledged, from a moment on.
 fn fewest_copies(run: &dyn Run, from: SimTime) -> Option<u32> {
-    // For each write, its copies as bits.
+    // For each write, its replicas as bits.
     let mut holders: Vec<u16> = Vec::new();
     let counts = run.records().iter().filter_map(|record| {
         if let Some((node, write)) = stored_write(record.kind) {

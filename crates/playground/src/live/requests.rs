@@ -1,4 +1,4 @@
-//! Each request of a round, with the monitors' verdicts on it.
+//! The finished requests of a run, from its [`RequestIndex`], each with the violations that the consistency monitors found in it.
 
 use replication::primitives::ids::OpId;
 use replication::primitives::ordered::sort_by_key;
@@ -9,23 +9,23 @@ use replication::trace::{Kind, Outcome};
 use run_index::{READ_PROMISES, RequestIndex};
 use scene::traffic::{draws_requests, reader_of};
 
-/// The requests of one round.
+/// The requests of one run, with the monitors' verdicts.
 #[derive(Debug, Default)]
 pub struct Requests {
-    /// Those that have ended, in that order.
+    /// The requests that have ended, in that order.
     pub ended: Vec<Request>,
     /// When acknowledged writes were lost.
     pub losses: Vec<SimTime>,
 }
 
-/// A read of both keys, or a write.
+/// A read of both keys, or a write, with the monitors' verdicts.
 #[derive(Clone, Copy, Debug)]
 pub struct Request {
     /// Which operation it is.
     pub op: OpId,
     /// Whether it is a write.
     pub is_write: bool,
-    /// When it began.
+    /// When the request began.
     pub start: SimTime,
     /// When it ended.
     pub end: SimTime,
@@ -33,28 +33,28 @@ pub struct Request {
     pub has_failed: bool,
     /// Whether a write of its client was acknowledged before. Only then can it test read-your-writes.
     follows_own_write: bool,
-    /// For each promise of [`PICTURED`], the index of its first violation.
+    /// For each of the [`READ_PROMISES`], the index of this request's first violation among those of the run.
     violations: [Option<usize>; 3],
 }
 
 /// The verdict on a read under one promise.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum RequestResult {
-    /// It kept the promise.
+    /// The read kept the promise.
     Right,
-    /// It caused the violation with this index.
+    /// The read caused the violation with this index.
     Wrong(usize),
-    /// It got no answer.
+    /// The read got no answer.
     Failed,
 }
 
 impl Request {
-    /// The verdict on it under a promise of [`PICTURED`]. `None` if it can't test that, or if that promise's picture leaves it out.
+    /// The verdict under `READ_PROMISES[lane]`. `None` if the request can't test that promise, or the promise's picture leaves it out.
     pub fn result(&self, lane: usize) -> Option<RequestResult> {
-        let tests = !self.is_write
+        let tests_promise = !self.is_write
             && self.op.client == reader_of(READ_PROMISES[lane])
             && (self.follows_own_write || READ_PROMISES[lane] != Promise::ReadYourWrites);
-        tests.then(|| match self.violations[lane] {
+        tests_promise.then(|| match self.violations[lane] {
             _ if self.has_failed => RequestResult::Failed,
             Some(index) => RequestResult::Wrong(index),
             None => RequestResult::Right,
@@ -63,19 +63,20 @@ impl Request {
 }
 
 impl Requests {
-    /// Those in the picture of a promise. Its headline must not name others.
+    /// The requests that the picture of a promise draws. The headline must not name others.
     pub(crate) fn drawn(run: &dyn Run, promise: Promise) -> impl Iterator<Item = Request> {
         let requests = Self::of(run).ended.into_iter();
         requests
             .filter(move |request| draws_requests(promise, request.op.client, !request.is_write))
     }
 
-    /// Those of a run, as far as it is known.
+    /// Collects the requests of a run, as far as it is simulated.
     pub fn of(run: &dyn Run) -> Requests {
         let index = RequestIndex::new(run.records());
         let mut ended = Vec::from_iter(
             (index.all().iter()).filter_map(|request| Some((request, request.end?))),
         );
+        // The simulator's sort takes a pair as its key.
         sort_by_key(&mut ended, |(_, end)| (0, end.seq.0.into()));
         let mut requests = Requests::default();
         for (request, end) in ended {

@@ -1,4 +1,4 @@
-//! What matters most about some rates, and how the tables of modes say it.
+//! Reduces the [`LiveRates`] of many runs to their most important [`Finding`], and words that for a cell of the table "All modes".
 
 use narration::quantity::wait_words;
 use replication::promise::Promise;
@@ -8,7 +8,7 @@ use super::LiveRates;
 use crate::summary::unbroken;
 use crate::{Detail, Mode, Playground, Share, Situation, Summary};
 
-/// The first of these that is true of the rates. Lost writes and failed requests come before everything else.
+/// The first variant that is true of the rates. Lost writes and failed requests come before everything else.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Finding {
     /// Some run has lost an acknowledged write.
@@ -17,9 +17,9 @@ pub enum Finding {
     AliceCutOff,
     /// No request succeeds.
     NoService,
-    /// No write does.
+    /// No write succeeds.
     NoWrites,
-    /// No read does.
+    /// No read succeeds.
     NoReads,
     /// At least 1 % of the requests fail: this share.
     RequestsFail(String),
@@ -29,7 +29,7 @@ pub enum Finding {
     Stale(String),
     /// The settings guarantee that no read is stale.
     NeverStale,
-    /// None was, but nothing guarantees that.
+    /// No read was stale, but nothing guarantees that.
     NoneSeen,
 }
 
@@ -43,24 +43,18 @@ impl Finding {
 impl LiveRates {
     pub(super) fn finding(&self, situation: Situation) -> Finding {
         match self.runs_with_loss {
-            0 => self.finding_besides_loss(situation),
+            0 => self.finding_with(situation, self.failed()),
             _ => Finding::LosesWrites,
         }
     }
 
-    pub(crate) fn finding_besides_loss(&self, situation: Situation) -> Finding {
-        self.finding_with(situation, self.failed())
-    }
-
-    /// The same for a headline, which counts only the failed requests that the picture of its promise has.
+    /// The finding for a headline. It ignores lost writes, and counts only the failed requests that the promise's picture draws.
     pub(super) fn finding_in_picture(&self, situation: Situation, promise: Promise) -> Finding {
         self.finding_with(situation, self.failed_in_picture(promise))
     }
 
     fn finding_with(&self, situation: Situation, failed: Share) -> Finding {
-        let failures = failed
-            .percent()
-            .filter(|_| 100 * failed.part >= failed.whole);
+        let often_fails = 100 * failed.part >= failed.whole;
         match (self.write_wait_us(), self.stale.percent()) {
             _ if situation == Situation::NetworkSplits && self.is_alice_cut_off() => {
                 Finding::AliceCutOff
@@ -68,7 +62,9 @@ impl LiveRates {
             (None, None) => Finding::NoService,
             (None, _) => Finding::NoWrites,
             (_, None) => Finding::NoReads,
-            _ if let Some(percent) = failures => Finding::RequestsFail(percent),
+            _ if often_fails && let Some(percent) = failed.percent() => {
+                Finding::RequestsFail(percent)
+            }
             _ if situation == Situation::LeaderCrashes => Finding::SurvivesCrash,
             (_, Some(percent)) if self.stale.part > 0 => Finding::Stale(percent),
             _ if self.is_never_stale => Finding::NeverStale,
@@ -123,9 +119,8 @@ impl LiveRates {
             };
         }
         let detail = if playground.has_lasting_fault() {
-            Some(Detail::Service(
-                self.service(&finding, playground.setup.mode),
-            ))
+            let availability = self.describe_availability(&finding, playground.setup.mode);
+            Some(Detail::Service(availability))
         } else {
             let waits_us = self.write_wait_us().zip(self.read_wait_us());
             waits_us.map(|waits_us| Detail::Waits(waits_us.into()))
@@ -144,8 +139,8 @@ impl LiveRates {
         mode == Mode::SemiSync && self.fewest_copies == Some(1)
     }
 
-    /// Whether requests go on under a fault.
-    fn service(&self, finding: &Finding, mode: Mode) -> String {
+    /// Says whether requests go on under a fault.
+    fn describe_availability(&self, finding: &Finding, mode: Mode) -> String {
         match (finding, self.outage_us()) {
             (Finding::AliceCutOff, _) => {
                 tr!(context: "Alice can’t write", "the big side can").to_owned()

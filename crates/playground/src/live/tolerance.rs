@@ -1,6 +1,6 @@
-//! How many copies may be down while everybody can still write and read.
+//! Fault tolerance: how many replicas may be down while everybody can still write and read.
 //!
-//! Elections, leases, timeouts and fallbacks all have a say in that, so short runs find it out, and no formula.
+//! That depends on elections, leases, timeouts and fallbacks, so a binary search with short runs measures it, not a formula.
 
 use std::sync::Arc;
 
@@ -22,9 +22,9 @@ const STALL_MIN_US: u64 = 500_000;
 /// The crashes that some settings survive.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Tolerance {
-    /// How many machines there are, if some hold no copy of a key. Then the other numbers count machines, and not copies.
+    /// How many machines there are, if some hold no replica of a key. Then the other numbers count machines, and not replicas.
     pub machines: Option<usize>,
-    /// How many copies may be down, whichever they are.
+    /// How many replicas may be down, whichever they are.
     pub any: usize,
     /// How many may be down if a leader stays up.
     pub at_best: usize,
@@ -33,7 +33,7 @@ pub struct Tolerance {
 }
 
 impl Tolerance {
-    /// That of some settings, whatever the activity and its faults are.
+    /// Measures the playground's settings, whatever its activity and its faults are.
     pub fn of(playground: &Playground) -> Self {
         let playground = playground.in_scene(PlaygroundScene::Live);
         // The answer does not depend on the lag, but a long one makes the runs long.
@@ -42,18 +42,19 @@ impl Tolerance {
             ..playground.setup
         };
         let round = playground.with_setup(setup).round_without_faults().scenario;
+        // Returns how many replicas may crash in this order, and the stall with that many down.
         let search = |order: &[NodeId]| {
-            // If it answers with some copies down, it also does with fewer.
-            let (mut most, mut stall_us, mut too_many) = (0, 0, order.len());
-            while most + 1 < too_many {
-                let count = most.midpoint(too_many);
+            // If the system answers with some replicas down, it also does with fewer.
+            let (mut tolerated, mut stall_us, mut too_many) = (0, 0, order.len());
+            while tolerated + 1 < too_many {
+                let count = tolerated.midpoint(too_many);
                 let probe = with_copies_down(&round, &order[..count]);
                 match stall_before_answers(probe) {
-                    Some(us) => (most, stall_us) = (count, us),
+                    Some(us) => (tolerated, stall_us) = (count, us),
                     None => too_many = count,
                 }
             }
-            (most, stall_us)
+            (tolerated, stall_us)
         };
         let mut order = most_needed_first(&round);
         let (any, mut stall_us) = search(&order);
@@ -85,25 +86,20 @@ impl Tolerance {
         }
     }
 
-    /// What that fact means, what holds in a better case, and whether writes first stall.
+    /// Explains [`Self::fact`]: what it means, what holds in a better case, and whether writes first stall.
     pub fn conditions(self, mode: Mode) -> String {
-        let Tolerance {
-            any,
-            at_best,
-            stall_us,
-            ..
-        } = self;
+        let at_best = self.at_best;
         let worst =
             tr!("This is the worst case. It asks only if everybody can still write and read.");
         let best = match mode {
-            _ if any == at_best => String::new(),
+            _ if self.any == at_best => String::new(),
             Mode::MultiLeader => tr!("If one leader stays up, {at_best} may be down."),
             _ => tr!("If the leader stays up, {at_best} may be down."),
         };
-        let stall = (stall_us >= STALL_MIN_US).then(|| {
+        let stall = (self.stall_us >= STALL_MIN_US).then(|| {
             tr!(
                 "With that many down, writes first stall for {time}.",
-                time = unbroken(&wait_words(stall_us))
+                time = unbroken(&wait_words(self.stall_us))
             )
         });
         sentences(&[worst, &best, &stall.unwrap_or_default()])
@@ -118,16 +114,16 @@ fn most_needed_first(round: &Scenario) -> Vec<NodeId> {
         ProtocolKind::MultiLeader => {
             *node == structure.leader_of(structure.region_of(Place::Node(*node)))
         }
-        // The second key's copies begin at the second node.
+        // The second key's replicas begin at the second node.
         ProtocolKind::Leaderless => *node != NodeId(0),
     };
     let (needed, others): (Vec<_>, Vec<_>) = structure.replicas().partition(is_needed);
     [needed, others].concat()
 }
 
-/// For how long a probe accepts no writes, in microseconds. `None` unless the last attempt of each person succeeds.
+/// For how long a probe accepts no writes, in microseconds. `None` unless the last attempt of each client succeeds.
 fn stall_before_answers(probe: Scenario) -> Option<u64> {
-    let (people, seed) = (probe.clients.len(), probe.seed);
+    let (client_count, seed) = (probe.clients.len(), probe.seed);
     let run = run_to_end(Arc::new(probe), seed);
     let successes = run.records().iter().filter(|record| {
         matches!(
@@ -138,5 +134,5 @@ fn stall_before_answers(probe: Scenario) -> Option<u64> {
     });
     let mut outage = Durations::default();
     outage.add_outage(run.as_ref());
-    (successes.count() == people).then(|| outage.median_us().unwrap_or(0))
+    (successes.count() == client_count).then(|| outage.median_us().unwrap_or(0))
 }

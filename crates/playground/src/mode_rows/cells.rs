@@ -1,4 +1,4 @@
-//! Words the cells of the table of modes.
+//! The cells of the table that compares replication modes: each turns the rates of many runs into the answer to one [`Question`].
 
 use narration::quantity::wait_words;
 use scene::Tone;
@@ -19,21 +19,22 @@ pub struct Cell {
     pub words: String,
     /// A second line, as "no pause".
     pub detail: Option<String>,
-    /// The length of its bar, in percent of the longest possible one. Only a quantity has one.
+    /// The length of the cell's bar, in percent of the longest possible one. Only a quantity has one.
     pub bar: Option<u32>,
 }
 
 impl Cell {
-    /// The answer for a mode's settings, once it is measured. `is_early` accepts the first rounds of live traffic, as the cards do.
+    /// The answer for a mode's settings, once it is measured. `accepts_partial` also takes incomplete rates of live traffic.
     pub(crate) fn of(
         question: Question,
         settings: &Playground,
         cache: &RateCache,
-        is_early: bool,
+        accepts_partial: bool,
     ) -> Option<Self> {
         let (setup, cases) = (settings.setup, question.cases(settings));
         if cases[0].activity == Activity::Live {
-            let rates = (cache.live(&cases[0])).filter(|rates| is_early || rates.is_complete())?;
+            let rates =
+                (cache.live(&cases[0])).filter(|rates| accepts_partial || rates.is_complete())?;
             return Some(match question {
                 Question::Rate(promise) => {
                     let lane = lane_of(promise);
@@ -49,26 +50,28 @@ impl Cell {
             return Some(Self::new(Tone::Muted, "–"));
         }
         Some(match (question, &rates[..]) {
-            (Question::WriteWait, [own]) => {
-                let failed = own.failed_writes();
+            (Question::WriteWait, [rates]) => {
+                let failed = rates.failed_writes();
+                let mostly_succeeds = 2 * failed.part < failed.whole;
                 Self::wait(
-                    own.write_wait_us()
-                        .filter(|_| 2 * failed.part < failed.whole),
+                    mostly_succeeds.then(|| rates.write_wait_us()).flatten(),
                     setup,
                 )
             }
-            (Question::Rate(_), [own]) => Self::rate(own.share_of(Ending::Stale), !own.is_unproven),
+            (Question::Rate(_), [rates]) => {
+                Self::rate(rates.share_of(Ending::Stale), !rates.is_unproven)
+            }
             (Question::LeaderCrashes, [crash, split]) => Self::leader_crashes(crash, split),
             (Question::CopyDown, [down, small_side, big_side]) => {
                 Self::copy_down(down, [small_side, big_side], setup)
             }
-            (Question::TwoWriters, [own]) => Self::two_writers(own),
+            (Question::TwoWriters, [rates]) => Self::two_writers(rates),
             (Question::AfterSplit, [alone, with_bob]) => Self::after_split(alone, with_bob),
             _ => Self::service(rates[0], setup),
         })
     }
 
-    /// Both of its lines.
+    /// Both lines of the cell as one text.
     pub fn text(&self) -> String {
         match &self.detail {
             Some(service) => tr!("{result}, {service}", result = self.words),
@@ -76,7 +79,7 @@ impl Cell {
         }
     }
 
-    /// The same after the head of its column.
+    /// The cell's text after the heading of its column.
     pub fn description(&self, question: Question) -> String {
         tr!(
             "{name}: {value}",
@@ -85,10 +88,10 @@ impl Cell {
         )
     }
 
-    pub(super) fn new(tone: Tone, words: impl Into<String>) -> Self {
+    pub(super) fn new(tone: Tone, label: impl Into<String>) -> Self {
         Cell {
             tone,
-            words: words.into(),
+            words: label.into(),
             detail: None,
             bar: None,
         }
@@ -120,7 +123,7 @@ impl Cell {
 
     /// `None` stands for writes that are not acknowledged.
     fn wait(wait_us: Option<u64>, setup: Setup) -> Self {
-        // A write that waits for all copies takes about twice the lag. Below the usual lag, the scale stays, so that all bars shrink.
+        // A write that waits for all replicas takes about twice the lag. Below the usual lag, the scale stays, so that all bars shrink.
         let longest_us = 2000 * u64::from(setup.lag_ms.max(Setup::USUAL.lag_ms));
         wait_us.map_or_else(Self::blocked, |us| Cell {
             bar: Some((100 * us).div_ceil(longest_us).min(100) as u32),
@@ -134,13 +137,16 @@ impl Cell {
 
     /// Adds how many of the runs have this result, unless all do.
     fn in_runs(self, runs: Share) -> Self {
-        let percent = runs.percent().filter(|_| runs.part < runs.whole);
-        let detail = percent.map(
+        if runs.part >= runs.whole {
+            return self;
+        }
+        let detail = runs.percent().map(
             |percent| tr!(context: "of the runs", "in {percent}", percent = unbroken(&percent)),
         );
         Cell { detail, ..self }
     }
 
+    /// Says whether writes and reads go on.
     fn service(rates: &PaymentRates, setup: Setup) -> Self {
         let (failed, unread) = (rates.failed_writes(), rates.share_of(Ending::NoRead));
         match rates.write_wait_us() {
@@ -156,7 +162,7 @@ impl Cell {
         }
     }
 
-    /// A split is what sets two modes apart that both go on without a copy.
+    /// A split is what sets two modes apart that both go on without a replica.
     fn copy_down(down: &PaymentRates, sides: [&PaymentRates; 2], setup: Setup) -> Self {
         let cell = Self::service(down, setup);
         let goes_on = |side: &&PaymentRates| Self::service(side, setup).tone == Tone::Muted;
@@ -179,7 +185,7 @@ impl Cell {
         }
     }
 
-    /// If both sides pay from the same balance, that is a conflict, whether or not the copies ever compare the two.
+    /// If both sides pay from the same balance, that is a conflict, whether or not the replicas ever compare the two.
     fn after_split(alone: &PaymentRates, with_bob: &PaymentRates) -> Self {
         let failed = with_bob.failed_writes();
         if !alone.keeps_payment() || failed.part == failed.whole {

@@ -1,6 +1,7 @@
-//! The table beside the picture, which shows the trilemma of writes. Each mode is a row, and each [`Question`] a column.
+//! The table beside the picture that compares the replication modes. Each mode is a row, and each [`Question`] a column.
 //!
-//! A cell answers its question from the rates of its *case*: the same runs, in the same [`RateCache`], as All modes has.
+//! A cell answers its question from the rates (statistics over many seeds) of a *case*, which is a variant of the playground.
+//! The larger table "All modes" shares these runs through the [`RateCache`].
 
 mod cells;
 mod questions;
@@ -16,10 +17,10 @@ pub use cells::Cell;
 pub(crate) use cells::is_stall;
 pub use questions::Question;
 
-/// The table, with the modes that a figure's author has chosen.
+/// The table. The author of an embedded figure may limit it to some modes.
 #[derive(Clone, Debug, PartialEq)]
 pub struct ModeRows {
-    /// Its columns.
+    /// The columns.
     pub questions: [Question; 5],
     /// In the order of the screen.
     pub rows: Vec<ModeRow>,
@@ -32,7 +33,7 @@ pub struct ModeRow {
     pub mode: Mode,
     /// W and R, if neither the mode's name nor a slider says them.
     pub quorums: Option<String>,
-    /// Its answer to each question, once that is measured.
+    /// The mode's answer to each question, once that is measured.
     pub cells: [Option<Cell>; 5],
 }
 
@@ -43,11 +44,12 @@ impl ModeRows {
         let row = |mode| {
             let Setup { n, w, r, .. } = settings.in_mode(mode).setup;
             let is_chosen = mode == settings.setup.mode;
-            let are_known =
+            let are_quorums_obvious =
                 selection.controls.is_none() && (is_chosen || [w, r] == [majority(n); 2]);
             ModeRow {
                 mode,
-                quorums: (mode == Mode::Leaderless && !are_known).then(|| format!("W={w} R={r}")),
+                quorums: (mode == Mode::Leaderless && !are_quorums_obvious)
+                    .then(|| format!("W={w} R={r}")),
                 cells: Default::default(),
             }
         };
@@ -58,26 +60,27 @@ impl ModeRows {
         }
     }
 
-    /// The same with the results that are in the `cache`.
+    /// The table with the results that are in the `cache`.
     pub fn of(settings: &Playground, selection: &Selection, cache: &RateCache) -> Self {
         let mut table = Self::empty(settings, selection);
         for row in &mut table.rows {
-            let (own, is_chosen) = (settings.in_mode(row.mode), row.mode == settings.setup.mode);
+            let (in_mode, is_chosen) =
+                (settings.in_mode(row.mode), row.mode == settings.setup.mode);
             row.cells =
-                (table.questions).map(|question| Cell::of(question, &own, cache, is_chosen));
+                (table.questions).map(|question| Cell::of(question, &in_mode, cache, is_chosen));
         }
         table
     }
 
-    /// The table at the cursor of a round. Each case has one fault, so a repair or a second fault can break what all its runs
-    /// keep. The chosen mode then admits that.
+    /// The table at the cursor of a round. Each case has only one fault, so with a repair or a second fault, the run on the screen
+    /// can break what all runs of the case keep. The row of the chosen mode then says so.
     pub fn at(status: &Status, selection: &Selection, cache: &RateCache) -> Self {
         let mut table = Self::of(&status.settings, selection, cache);
         let is_chosen = |row: &&mut ModeRow| row.mode == status.settings.setup.mode;
         let cells = table.rows.iter_mut().filter(is_chosen);
         for (question, cell) in (table.questions.iter()).zip(cells.flat_map(|row| &mut row.cells)) {
             if let Some(cell) = cell {
-                admit(*question, cell, status, cache);
+                correct_cell(*question, cell, status, cache);
             }
         }
         table
@@ -90,9 +93,11 @@ impl ModeRows {
         cache: &RateCache,
     ) -> Option<Batch> {
         let mut modes = selection.shown_modes(settings.setup.mode);
-        modes.retain(|_| selection.offers(&Control::Mode));
+        if !selection.offers(&Control::Mode) {
+            modes.clear();
+        }
         let mut questions = Question::columns(settings, selection);
-        // A payment is measured much sooner than live traffic.
+        // A payment is measured much sooner than live traffic, so the first two columns come last if they need that.
         if questions[1].cases(settings)[0].activity == Activity::Live {
             questions.rotate_left(2);
         }
@@ -118,9 +123,9 @@ impl ModeRow {
 }
 
 /// Corrects a cell of the chosen mode that the run on the screen contradicts.
-fn admit(question: Question, cell: &mut Cell, status: &Status, cache: &RateCache) {
-    let here = |words| {
-        Cell::new(Tone::Bad, words).with_detail(tr!(context: "in the run on the screen", "here"))
+fn correct_cell(question: Question, cell: &mut Cell, status: &Status, cache: &RateCache) {
+    let harm_here = |label| {
+        Cell::new(Tone::Bad, label).with_detail(tr!(context: "in the run on the screen", "here"))
     };
     let has_lost = match question {
         Question::LeaderCrashes => status.has_new_loss && status.has_copy_down,
@@ -129,9 +134,9 @@ fn admit(question: Question, cell: &mut Cell, status: &Status, cache: &RateCache
     };
     match question {
         _ if cell.tone == Tone::Bad || cell.bar.is_some() => {}
-        _ if has_lost => *cell = here(tr!(context: "result of a mode", "data lost")),
+        _ if has_lost => *cell = harm_here(tr!(context: "result of a mode", "data lost")),
         Question::Rate(promise) if is_broken_here(promise, status, cache) => {
-            *cell = here(tr!(context: "a promise", "broken"));
+            *cell = harm_here(tr!(context: "a promise", "broken"));
         }
         Question::Rate(promise) if cell.tone == Tone::Ok => {
             *cell = Cell::unbroken_promise(!status.breaks[lane_of(promise)].has_any);

@@ -1,4 +1,4 @@
-//! The columns of the table of modes, and the runs that answer each.
+//! The columns of the table that compares replication modes, and the *cases* (variants of the playground) that are run to answer each.
 
 use replication::promise::Promise;
 use text::tr;
@@ -13,9 +13,9 @@ pub enum Question {
     WriteWait,
     /// How often reads break this promise.
     Rate(Promise),
-    /// Whether an acknowledged write survives the crash of the copy that has acknowledged it.
+    /// Whether an acknowledged write survives the crash of the replica that has acknowledged it.
     LeaderCrashes,
-    /// Whether writes and reads go on without one copy.
+    /// Whether writes and reads go on without one replica.
     CopyDown,
     /// Whether two writes to one key both count.
     TwoWriters,
@@ -42,7 +42,7 @@ impl Question {
         [Self::WriteWait, Self::Rate(promise), first, second, third]
     }
 
-    /// The head of its column, for two short lines.
+    /// The heading of the column, for two short lines.
     pub fn head(self) -> &'static str {
         match self {
             Self::WriteWait => tr!(context: "head of a narrow column", "A write waits"),
@@ -62,7 +62,7 @@ impl Question {
         }
     }
 
-    /// The whole question, for whoever asks.
+    /// The question in full.
     pub fn meaning(self) -> &'static str {
         match self {
             Self::WriteWait => tr!("How long does a write usually wait for “done”?"),
@@ -84,7 +84,7 @@ impl Question {
         }
     }
 
-    /// What fails in its cases. `None` if it has no fault of its own.
+    /// What fails in the question's cases. `None` if it has no fault of its own.
     pub fn situation(self) -> Option<Situation> {
         match self {
             Self::WriteWait | Self::Rate(_) => None,
@@ -98,6 +98,7 @@ impl Question {
     /// The case whose result is the answer for these settings, with a seed that shows it.
     pub fn example(self, settings: &Playground, cache: &RateCache) -> Playground {
         let mut cases = self.cases(settings);
+        // If Alice's payment alone survives the split, the answer comes from the second case, in which Bob pays too.
         let is_about_both = self == Self::AfterSplit
             && cache
                 .payment(&cases[0])
@@ -107,7 +108,7 @@ impl Question {
             .with_worst_seed(cache)
     }
 
-    /// What is run to answer it: its own case, and then those that qualify the answer.
+    /// The playgrounds that are run to answer the question: its main case, and then those that qualify the answer.
     ///
     /// A fault's question is put to one payment in both activities, so they have the same answer.
     pub(super) fn cases(self, settings: &Playground) -> Vec<Playground> {
@@ -116,7 +117,7 @@ impl Question {
         match self {
             Self::WriteWait => vec![settings.unstaged()],
             Self::Rate(_) if settings.activity == Activity::Live => vec![settings.clone()],
-            // Under a fault, Alice reads long after her payment, when no copy lags any more.
+            // Under a fault, Alice reads long after her payment, when no replica lags any more.
             Self::Rate(Promise::ReadYourWrites) => vec![payment(Situation::NothingFails)],
             // The films of the other promises are staged to break them, so only live traffic has their rates.
             Self::Rate(_) => vec![settings.traffic_in(Situation::NothingFails)],

@@ -1,4 +1,5 @@
-//! The caption of a film: what is about to happen, and in the end its result.
+//! The caption of a film (one payment, played slowly): what is about to happen, and in the end the result.
+//! The [`Episode`] is the part of the run that is played: from the write to its result.
 
 use narration::retold::answer as compare_outcomes;
 use narration::{Caption, news};
@@ -15,17 +16,17 @@ use text::tr;
 
 use super::result_caption::why_guaranteed;
 use super::{Ending, PaymentRates, PaymentResult};
-use crate::caption::Narrator;
-use crate::{Mode, Setup, ack_rule, arrangement};
+use crate::narrator::{Narrator, ack_rule, arrangement};
+use crate::{Mode, Setup};
 
-/// Whether the caption is still about the episode. In a legacy round, the clients go on after it.
+/// Whether the caption is still about the episode. In a scenario of release 1.0 or 1.1, the clients go on after it.
 pub(crate) fn is_current(run: &dyn Run, episode: Episode) -> bool {
     run.now() <= episode.end || !is_legacy_round(run.scenario())
 }
 
 impl Narrator<'_> {
-    /// At the end, it tells the first of these that applies: a lost write, a violation on the screen, a violation that the
-    /// visitor's change has prevented, or the plain result. A remark says how common that is.
+    /// Returns the caption at the cursor. At the end, that is the first of: a lost write, a violation on the screen, a violation that the
+    /// user's change has prevented, or the plain result. A remark says how common that is.
     pub(crate) fn film_caption(
         &self,
         simulation: &Simulation,
@@ -36,9 +37,7 @@ impl Narrator<'_> {
         let is_over = episode.end <= self.run.now();
         let Some(result) = is_over.then(|| PaymentResult::of(self.run)).flatten() else {
             return violation_caption
-                .or_else(|| {
-                    FailoverStep::at_cursor(self.run).map(|step| self.failover_caption(&step))
-                })
+                .or_else(|| Some(self.failover_caption(&FailoverStep::at_cursor(self.run)?)))
                 .unwrap_or_else(|| self.before_result(episode.scene));
         };
         let how_common = rates.and_then(|rates| rates.frequency(result));
@@ -55,7 +54,7 @@ impl Narrator<'_> {
         caption
     }
 
-    /// What the visitor's change has done, if the same read was wrong in the run before that change.
+    /// Says what the user's change of settings has cured, if the same read was wrong in the run before that change.
     fn before_and_after(&self, simulation: &Simulation) -> Option<Caption> {
         let baseline = simulation.baseline()?;
         let before = baseline.cached.borrow();
@@ -72,30 +71,30 @@ impl Narrator<'_> {
 
     fn before_result(&self, scene: Scene) -> Caption {
         if scene == Scene::LeaderCrashes
-            && !self.has_visitor_acted()
+            && !self.has_user_acted()
             && let Some(caption) = self.after_failover()
         {
             return caption;
         }
-        let text = if self.has_visitor_acted() {
+        let text = if self.has_user_acted() {
             self.faults_and_rule()
         } else if scene == Scene::NetworkSplits
-            && let Some(news) = self.split_news()
+            && let Some(progress) = self.split_progress()
         {
-            news.to_owned()
+            progress.to_owned()
         } else if arrangement(self.run.scenario()).is_empty() {
             ack_rule(self.run)
         } else {
-            // There is no time to read both.
+            // The note about the delayed write follows, and there is no time to read both.
             String::new()
         };
         let headline = self
             .last_action()
-            .unwrap_or_else(|| self.plot(scene).to_owned());
+            .unwrap_or_else(|| self.synopsis(scene).to_owned());
         Caption { headline, text }
     }
 
-    fn plot(&self, scene: Scene) -> &'static str {
+    fn synopsis(&self, scene: Scene) -> &'static str {
         match (scene, Setup::of(self.run.scenario()).mode) {
             (Scene::Live, _) => tr!("Alice asks, Bob answers, Carol reads."),
             (Scene::NothingFails, _) => tr!("Alice pays $60, and checks her balance."),
@@ -114,7 +113,7 @@ impl Narrator<'_> {
         }
     }
 
-    pub(super) fn has_visitor_acted(&self) -> bool {
+    pub(super) fn has_user_acted(&self) -> bool {
         let scenario = self.run.scenario();
         scenario
             .script
@@ -122,8 +121,8 @@ impl Narrator<'_> {
             .any(|entry| scenario.entry_has(entry.entry, "by_hand"))
     }
 
-    /// The latest step of a split, up to the cursor.
-    fn split_news(&self) -> Option<&'static str> {
+    /// Describes the latest step of a network split, up to the cursor.
+    fn split_progress(&self) -> Option<&'static str> {
         self.run.records()[..self.run.happened()]
             .iter()
             .rev()
@@ -137,7 +136,7 @@ impl Narrator<'_> {
             })
     }
 
-    /// The last thing that the visitor has done, up to the cursor.
+    /// Describes the last thing that the user has done, up to the cursor.
     pub(super) fn last_action(&self) -> Option<String> {
         let run = self.run;
         let at = user_action_times(run).filter(|at| *at <= run.now()).max()?;

@@ -1,4 +1,5 @@
-//! The three cards below a film. They are about this run, and a click on one plays a film that breaks its promise.
+//! The three cards below a film (one payment, played slowly). Each says whether this run keeps one promise (consistency guarantee).
+//! A click on a card plays a film that breaks its promise.
 
 use playback::episode::Episode;
 use playback::lamps::{lamp, reading_clients};
@@ -16,13 +17,13 @@ pub fn cards(run: Option<&dyn Run>) -> [Card; 3] {
         Some(Activity::Payment(film)) => Some(film),
         _ => None,
     };
-    // Under a fault, the film is about that.
+    // Under a fault, the film is about the fault, so no card is chosen.
     let has_situation = run
         .and_then(Episode::of)
         .is_some_and(|episode| !episode.is_brief());
     READ_PROMISES.map(|promise| {
-        let standing = run.map_or(Standing::Untested, |run| standing(run, promise));
-        let rate = match standing {
+        let verdict = run.map_or(Standing::Untested, |run| judge(run, promise));
+        let rate = match verdict {
             Standing::Broken => tr!("broken in this run"),
             Standing::Guaranteed => tr!("✓ always kept"),
             Standing::Lucky => tr!("kept in this run"),
@@ -34,16 +35,15 @@ pub fn cards(run: Option<&dyn Run>) -> [Card; 3] {
             }
             _ => Card::usual_rule(promise),
         };
+        let short_rate = match verdict {
+            Standing::Broken => tr!(context: "a promise", "broken here"),
+            _ => rate,
+        };
         Card {
             promise,
-            standing,
+            standing: verdict,
             rate: rate.to_owned(),
-            short_rate: if standing == Standing::Broken {
-                tr!(context: "a promise", "broken here")
-            } else {
-                rate
-            }
-            .to_owned(),
+            short_rate: short_rate.to_owned(),
             rule: rule.to_owned(),
             is_chosen: !has_situation && film.is_some_and(|film| film.promise() == promise),
             news: None,
@@ -51,12 +51,12 @@ pub fn cards(run: Option<&dyn Run>) -> [Card; 3] {
     })
 }
 
-fn standing(run: &dyn Run, promise: Promise) -> Standing {
-    let lamp = lamp(run, promise);
+fn judge(run: &dyn Run, promise: Promise) -> Standing {
+    let status = lamp(run, promise);
     let is_kept_for = |reader| is_guaranteed(run.scenario(), promise, reader);
-    if lamp.violation_count > 0 {
+    if status.violation_count > 0 {
         Standing::Broken
-    } else if !lamp.is_tested {
+    } else if !status.is_tested {
         Standing::Untested
     } else if reading_clients(run).into_iter().all(is_kept_for) {
         Standing::Guaranteed

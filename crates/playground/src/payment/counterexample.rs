@@ -1,4 +1,5 @@
-//! Finds a round in which a promise breaks, as close as possible to what the visitor has set.
+//! Finds a counterexample to a promise (consistency guarantee), as close as possible to the user's settings.
+//! The counterexample is a *film*: one write and the reads after it. In an *arranged* film, the write is delayed on purpose.
 
 use narration::quantity::listed;
 use playback::episode::Episode;
@@ -13,7 +14,7 @@ use crate::{Mode, Parameter, Playground, Setup};
 
 /// The mode in which each of the three promises can break.
 pub const WEAKEST: Mode = Mode::Async;
-/// With this many copies, each of two regions has a follower.
+/// With this many replicas, each of two regions has a follower.
 const COPIES_WITH_FOLLOWERS: u32 = 4;
 /// How many other seeds are tried for each setup.
 const SEEDS: u64 = 16;
@@ -21,23 +22,23 @@ const SEEDS: u64 = 16;
 impl Playground {
     /// A playground in the same mode whose result breaks this promise. `None` if none was found.
     ///
-    /// It tries the visitor's settings first: as they are, and then arranged. Then, step by step, it drops the extras, takes
-    /// the usual lag and at least three copies, lowers the quorums, and takes at least four copies.
+    /// The search tries the user's settings first: as they are, and then arranged. Then, step by step, it drops the extras, takes
+    /// the usual lag and at least three replicas, lowers the quorums, and takes at least four replicas.
     pub fn breaking(&self, promise: Promise) -> Option<Playground> {
         if self.ends_with(promise) {
             return Some(self.clone());
         }
-        let scene = scene_of(promise)?;
-        let own_case = self.in_scene(scene).with_breaking_seed(promise);
-        if let Some(case) = own_case.or_else(|| self.arranged_case(promise)) {
+        let scene = scene_testing(promise)?;
+        let with_current_settings = self.in_scene(scene).with_breaking_seed(promise);
+        if let Some(case) = with_current_settings.or_else(|| self.arranged_case(promise)) {
             return Some(case);
         }
-        let (own, usual) = (self.setup, Setup::USUAL);
-        let usual_lag = Setup {
-            lag_ms: usual.lag_ms,
-            ..own.with_slider(Parameter::Copies, own.n.max(usual.n))
+        let (current, default) = (self.setup, Setup::USUAL);
+        let default_lag = Setup {
+            lag_ms: default.lag_ms,
+            ..current.with_slider(Parameter::Copies, current.n.max(default.n))
         };
-        let smallest_quorums = |setup: Setup| match own.mode {
+        let smallest_quorums = |setup: Setup| match current.mode {
             Mode::SemiSync => Setup { w: 2, ..setup },
             Mode::Leaderless => Setup {
                 w: 1,
@@ -47,11 +48,11 @@ impl Playground {
             _ => setup,
         };
         let more_copies =
-            usual_lag.with_slider(Parameter::Copies, own.n.max(COPIES_WITH_FOLLOWERS));
+            default_lag.with_slider(Parameter::Copies, current.n.max(COPIES_WITH_FOLLOWERS));
         let setups = [
-            own,
-            usual_lag,
-            smallest_quorums(usual_lag),
+            current,
+            default_lag,
+            smallest_quorums(default_lag),
             smallest_quorums(more_copies),
         ];
         let mut candidates = Vec::from(setups.map(|setup| Playground {
@@ -69,18 +70,18 @@ impl Playground {
     pub fn arranged_case(&self, promise: Promise) -> Option<Playground> {
         let arranged = Playground {
             is_arranged: true,
-            ..self.in_scene(scene_of(promise)?)
+            ..self.in_scene(scene_testing(promise)?)
         };
         arranged.with_breaking_seed(promise)
     }
 
-    /// Why its settings keep a promise in the film that tests it, if they are a reason that no slider changes.
+    /// Explains why the settings keep a promise in the film that tests it, if the reason is one that no slider changes.
     pub fn why_kept(&self, promise: Promise) -> Option<&'static str> {
-        let film = self.in_scene(scene_of(promise)?);
+        let film = self.in_scene(scene_testing(promise)?);
         why_kept(&film.scenario(), promise, film.last_operation().client)
     }
 
-    /// The same film with a seed whose result breaks this promise. `None` if none was found.
+    /// Searches for a seed under which this film breaks the promise.
     pub fn with_breaking_seed(&self, promise: Promise) -> Option<Playground> {
         if is_guaranteed(&self.scenario(), promise, self.last_operation().client) {
             return None;
@@ -91,7 +92,7 @@ impl Playground {
             .find(|seeded| seeded.ends_with(promise))
     }
 
-    /// Whether its film ends with a violation of this promise.
+    /// Whether the film ends with a violation of this promise.
     fn ends_with(&self, promise: Promise) -> bool {
         let run = self.run();
         let violation =
@@ -101,39 +102,31 @@ impl Playground {
 
     /// Says what had to change for a result of [`Self::breaking`]. `None` if nothing had to.
     pub fn changes_for(&self, case: &Playground) -> Option<String> {
-        let own = self.setup;
-        let Setup {
-            mode,
-            n,
-            w,
-            r,
-            lag_ms,
-        } = case.setup;
+        let current = self.setup;
+        let Setup { n, w, r, .. } = case.setup;
+        let (mode, lag_ms) = (case.setup.mode, case.setup.lag_ms);
         let changes = [
             (
-                own.mode != mode,
+                current.mode != mode,
                 tr!("the mode is now {mode}", mode = mode.name()),
             ),
-            (own.n != n, tr!("N is now {n}")),
-            (own.w != w && own.mode == mode, tr!("W is now {w}")),
-            (own.r != r && own.mode == mode, tr!("R is now {r}")),
-            (own.lag_ms != lag_ms, tr!("the lag is now {lag_ms} ms")),
+            (current.n != n, tr!("N is now {n}")),
+            (current.w != w && current.mode == mode, tr!("W is now {w}")),
+            (current.r != r && current.mode == mode, tr!("R is now {r}")),
+            (current.lag_ms != lag_ms, tr!("the lag is now {lag_ms} ms")),
             (
                 self.seed != case.seed,
                 tr!("the random delays are new").to_owned(),
             ),
         ];
-        let changes = Vec::from_iter(
-            changes
-                .into_iter()
-                .filter_map(|(holds, say)| holds.then_some(say)),
-        );
+        let changes = changes.into_iter();
+        let changes = Vec::from_iter(changes.filter_map(|(differs, text)| differs.then_some(text)));
         (!changes.is_empty()).then(|| tr!("To break it, {changes}.", changes = listed(&changes)))
     }
 }
 
 /// The film that tests a promise.
-fn scene_of(promise: Promise) -> Option<PlaygroundScene> {
+fn scene_testing(promise: Promise) -> Option<PlaygroundScene> {
     match promise {
         Promise::ReadYourWrites => Some(PlaygroundScene::NothingFails),
         Promise::MonotonicReads => Some(PlaygroundScene::TwoReads),
@@ -142,7 +135,7 @@ fn scene_of(promise: Promise) -> Option<PlaygroundScene> {
     }
 }
 
-/// The same for a round, and the reader in it.
+/// [`Playground::why_kept`] for a scenario and the client that reads in it.
 pub(super) fn why_kept(
     round: &Scenario,
     promise: Promise,

@@ -1,11 +1,11 @@
-//! The caption of a film during the steps of a failover.
+//! The caption of a payment's playback during the steps of a failover: timeout, election, and redirection of the client.
 
 use narration::{Caption, activity, news};
 use replication::scenario::Promotion;
 use run_index::{FailoverOutcome, FailoverPhase, FailoverStep};
 use text::tr;
 
-use crate::caption::Narrator;
+use crate::narrator::Narrator;
 
 impl Narrator<'_> {
     pub(super) fn failover_caption(&self, step: &FailoverStep) -> Caption {
@@ -54,14 +54,11 @@ impl Narrator<'_> {
         Caption { headline, text }
     }
 
-    /// What an operation does that comes after the steps of a failover. The film's plot is old news by then.
+    /// Describes the operation that is under way after a failover has ended. The opening caption is outdated by then.
     pub(super) fn after_failover(&self) -> Option<Caption> {
         let ended_us = FailoverStep::all(self.run).last()?.span_us.end;
-        let is_busy = self
-            .run
-            .clients()
-            .iter()
-            .any(|client| client.busy.is_some());
+        let clients = self.run.clients();
+        let is_busy = clients.iter().any(|client| client.busy.is_some());
         (is_busy && ended_us <= self.run.now().0).then(|| Caption {
             headline: self.operation_sentence(activity::current_operation(self.run, self.index)),
             text: news::faults(self.run, self.index),

@@ -1,25 +1,27 @@
-//! Which copies hold the write of an episode.
+//! Tracks which replicas hold the write of an [`Episode`] (the payment that is played), to tell whether it survives.
 
 use playback::episode::Episode;
-use replication::primitives::ids::{NodeId, Version, WriteId};
+use replication::primitives::ids::Version;
 use replication::run::Run;
 use replication::trace::{Action, Kind};
 
-/// The copies that have got an episode's write. Each set has one bit for each copy.
+use crate::records::stored_write;
+
+/// The replicas that have got an episode's write. Each set has one bit for each replica.
 #[derive(Default)]
 pub struct Holders {
-    /// Those that had it when it was acknowledged.
+    /// The replicas that had the write when it was acknowledged.
     pub when_done: u16,
-    /// Those that have it at the end.
+    /// The replicas that have it at the end.
     at_end: u16,
-    /// All copies that are down at the end.
+    /// All replicas that are down at the end.
     down: u16,
-    /// Whether its leader has crashed since "done" or, without a leader, a copy that had it then.
+    /// Whether the leader has crashed since the acknowledgement or, without a leader, a replica that had the write then.
     pub(super) acknowledger_crashed: bool,
 }
 
 impl Holders {
-    /// Whether some copies have it, but all of those are down.
+    /// Whether some replicas have the write, but all of those are down.
     pub(super) fn is_out_of_reach(&self) -> bool {
         self.at_end != 0 && !self.is_on_a_running_copy()
     }
@@ -33,11 +35,8 @@ impl Holders {
         let mut holders = Holders::default();
         let mut write_id = None;
         let mut acknowledgers = 0;
-        for record in run
-            .records()
-            .iter()
-            .take_while(|record| record.at <= episode.end)
-        {
+        let records = run.records().iter();
+        for record in records.take_while(|record| record.at <= episode.end) {
             match record.kind {
                 Kind::Invoked {
                     op,
@@ -74,16 +73,5 @@ impl Holders {
             }
         }
         holders
-    }
-}
-
-/// The node and the write, if a record says that the one has got the other.
-pub(crate) fn stored_write(kind: Kind) -> Option<(NodeId, WriteId)> {
-    match kind {
-        Kind::Appended { node, write, .. } => Some((node, write?)),
-        Kind::Stored { node, write, .. } | Kind::HintKept { node, write, .. } => {
-            Some((node, write))
-        }
-        _ => None,
     }
 }

@@ -1,7 +1,7 @@
-//! One payment, played as a film.
+//! The activity "One payment": a single write and the reads after it, played slowly as a *film*.
 //!
 //! The part of its round that is played is an [`Episode`](playback::episode::Episode): from the start of the write to the
-//! result. If the visitor adds a write, the episode is about that one.
+//! result. If the user adds a write, the episode is about that one.
 
 pub(crate) mod caption;
 mod cards;
@@ -18,12 +18,11 @@ use crate::{Activity, Film, Playground};
 pub use cards::cards;
 pub use counterexample::WEAKEST;
 pub use holders::Holders;
-pub(crate) use holders::stored_write;
 pub use rates::{PaymentRates, SEEDS};
 pub(crate) use result::reads_then_writes;
 pub use result::{Ending, PaymentResult};
 
-/// At the bank, the first write sets the balance.
+/// Alice's payment is the second write, because the first one sets her balance.
 pub(crate) const PAYMENT: WriteId = WriteId(2);
 /// The two writes of the chat.
 pub(crate) const QUESTION: WriteId = WriteId(1);
@@ -35,8 +34,8 @@ impl Playground {
         self.activity == Activity::Payment(Film::OwnRead)
     }
 
-    /// Whether chance alone decides its result, so that other seeds can be compared with it. The other films' reads and the
-    /// visitor's actions are timed for one run.
+    /// Whether chance alone decides the result, so that other seeds can be compared with it. The other films' reads and the
+    /// user's actions are timed for one run.
     pub fn is_unstaged_payment(&self) -> bool {
         self.activity == Activity::Payment(Film::OwnRead)
             && !self.is_arranged

@@ -1,4 +1,5 @@
-//! A payment's results over many seeds. A result is guaranteed, or was never seen to go wrong, or has a rate.
+//! Statistics of one payment over many seeds: how its runs end, and the latencies.
+//! A result is guaranteed, or was never seen to go wrong, or has a rate.
 
 use std::ops::Range;
 use std::sync::Arc;
@@ -18,7 +19,7 @@ use crate::{Detail, Mode, Playground, RateCache, Share, Situation, Summary, run_
 
 /// The runs behind the rates of a payment.
 pub const SEEDS: u32 = 100;
-/// The same for a payment with further operations. Its runs are long, and chance hardly matters in them.
+/// The runs for a payment with further operations. These runs are long, and chance hardly matters in them.
 const LONG_RUN_SEEDS: u32 = 16;
 /// How many records a click may simulate to find a seed. The page stands still meanwhile.
 const CLICK_RECORDS_MAX: u32 = 20_000;
@@ -30,7 +31,7 @@ pub struct PaymentRates {
     endings: Vec<Option<Ending>>,
     /// Whether any of these results is not guaranteed.
     pub is_unproven: bool,
-    /// Whether no run at all can lose an acknowledged write.
+    /// Whether the settings guarantee that no acknowledged write is lost.
     pub is_durable: bool,
     /// Whether some run has kept two concurrent writes side by side, or has merged them.
     pub has_siblings: bool,
@@ -43,7 +44,7 @@ pub struct PaymentRates {
 impl PaymentRates {
     /// Runs a payment under `runs` seeds, from the playground's own on.
     pub fn measure(playground: &Playground, runs: u32) -> Self {
-        // Without a leader, the crash hits the copy that acknowledges first.
+        // Without a leader, the crash hits the replica that acknowledges first.
         let script_depends_on_seed = playground.situation == Situation::LeaderCrashes
             && playground.setup.mode == Mode::Leaderless;
         let mut round = Arc::new(playground.scenario());
@@ -64,14 +65,9 @@ impl PaymentRates {
         let result = PaymentResult::of(run);
         self.endings.push(result.map(|result| result.ending));
         self.is_unproven |= result.is_none_or(|result| !result.is_guaranteed);
-        self.has_siblings |= (run.records().iter()).any(|record| {
-            matches!(
-                record.kind,
-                Kind::Conflict {
-                    kept: Kept::Both | Kept::Merged,
-                    ..
-                }
-            )
+        self.has_siblings |= run.records().iter().any(|record| match record.kind {
+            Kind::Conflict { kept, .. } => matches!(kept, Kept::Both | Kept::Merged),
+            _ => false,
         });
         if let Some(result) = result {
             self.write_waits.add(result.wait_us);
@@ -116,23 +112,22 @@ impl PaymentRates {
         self.outages.median_us()
     }
 
-    /// The worst result of a situation, and the share of the runs that have it.
+    /// The worst result, and the share of the runs that have it.
     pub fn worst(&self) -> Option<(Ending, Share)> {
         let worst = *self.endings.iter().flatten().max()?;
         Some((worst, self.share_of(worst)))
     }
 
-    /// The share of a situation's runs that have this result.
+    /// The share of the runs that have this result.
     pub fn share_of(&self, ending: Ending) -> Share {
         let mut share = Share::default();
-        self.endings
-            .iter()
-            .flatten()
-            .for_each(|own| share.count(*own == ending));
+        for other in self.endings.iter().flatten() {
+            share.count(*other == ending);
+        }
         share
     }
 
-    /// What a cell of All modes says. `None` if no run has a result.
+    /// The content of a cell in the table "All modes". `None` if no run has a result.
     pub fn summary(&self) -> Option<Summary> {
         let (ending, share) = self.worst()?;
         let (word, percent, runs) = (ending.word(), share.percent()?, share.whole);
@@ -160,10 +155,10 @@ impl PaymentRates {
         })
     }
 
-    /// How common a run's result is, unless it is guaranteed. A good result is luck only if another seed goes wrong.
+    /// Says how common a run's result is, unless it is guaranteed. A good result is luck only if another seed goes wrong.
     pub(super) fn frequency(&self, result: PaymentResult) -> Option<String> {
-        let (worst, bad) = self.worst()?;
-        let (count, runs) = (self.share_of(result.ending).part, bad.whole);
+        let (worst, worst_share) = self.worst()?;
+        let (count, runs) = (self.share_of(result.ending).part, worst_share.whole);
         if !result.ending.is_good() {
             Some(match count {
                 0 => tr!("This is rare.").to_owned(),
@@ -182,13 +177,13 @@ impl PaymentRates {
 }
 
 impl Playground {
-    /// The same with a seed that shows its worst result. It keeps its own seed if that does.
+    /// Picks a seed that shows the worst result. The current seed stays if it does so.
     #[must_use]
     pub fn with_worst_seed(self, cache: &RateCache) -> Self {
         self.with_seed(self.find_worse_seed(cache).unwrap_or(self.seed))
     }
 
-    /// The seeds behind the rates of its film.
+    /// The seeds over which this payment's rates are measured.
     pub(crate) fn film_seeds(&self) -> Range<u32> {
         0..if self.is_unstaged_payment() {
             SEEDS
@@ -197,19 +192,19 @@ impl Playground {
         }
     }
 
-    /// A seed whose result is worse than that of its own.
+    /// A seed whose result is worse than that of the current seed.
     fn find_worse_seed(&self, cache: &RateCache) -> Option<u64> {
         let is_comparable = self.is_unstaged_payment() || cache.payment(self).is_some();
         let run = is_comparable.then(|| self.run())?;
-        let own = PaymentResult::of(run.as_ref())?;
-        let is_worse = |ending: Ending| !ending.is_good() && ending > own.ending;
+        let current = PaymentResult::of(run.as_ref())?;
+        let is_worse = |ending: Ending| !ending.is_good() && ending > current.ending;
         if let Some(rates) = cache.payment(self) {
             let (worst, _) = rates.worst().filter(|(worst, _)| is_worse(*worst))?;
             // Cached rates always begin at seed 0.
             let mut by_seed = (0..).zip(&rates.endings);
             return by_seed.find_map(|(seed, ending)| (*ending == Some(worst)).then_some(seed));
         }
-        if own.is_guaranteed || !own.ending.is_good() {
+        if current.is_guaranteed || !current.ending.is_good() {
             return None;
         }
         // A click does not wait for the worker, and tries a few seeds itself.

@@ -1,4 +1,4 @@
-//! The result of one payment: how it has ended, and how long the writer has waited.
+//! Classifies the result of one payment, and measures its write latency. The [`Episode`] is the part of the run from write to result.
 
 use narration::quantity::wait_words;
 use playback::episode::{Episode, FinishedOperation, SECOND_PAYMENT};
@@ -20,7 +20,7 @@ use crate::Playground;
 pub enum Ending {
     /// The read was right.
     Fresh,
-    /// The write has survived the crash of a copy that acknowledged it.
+    /// The write has survived the crash of a replica that acknowledged it.
     Safe,
     /// The write was acknowledged.
     Paid,
@@ -34,7 +34,7 @@ pub enum Ending {
     NoAnswer,
     /// The read broke a promise.
     Stale,
-    /// Only copies that are down have the write.
+    /// Only replicas that are down have the write.
     Stuck,
     /// One write has overwritten another that it did not know of.
     Conflict,
@@ -45,9 +45,9 @@ pub enum Ending {
 /// The result of an episode.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct PaymentResult {
-    /// How it has ended.
+    /// How the episode has ended.
     pub ending: Ending,
-    /// Whether it has kept a promise that no seed can break.
+    /// Whether the episode has kept a promise (consistency guarantee) that no seed can break.
     pub is_guaranteed: bool,
     /// How long the writer has waited, in microseconds.
     pub wait_us: u64,
@@ -64,7 +64,7 @@ impl Ending {
         self >= Ending::Stale
     }
 
-    /// Its word.
+    /// The word on the screen.
     pub fn word(self) -> &'static str {
         match self {
             Ending::Fresh => tr!(context: "result of a mode", "fresh"),
@@ -83,14 +83,14 @@ impl Ending {
 }
 
 impl Playground {
-    /// The result of its run. `None` if that reaches a limit first.
+    /// Runs the payment, and returns its result. `None` if the run reaches a limit first.
     pub fn result(&self) -> Option<PaymentResult> {
         PaymentResult::of(self.run().as_ref())
     }
 }
 
 impl PaymentResult {
-    /// The result of a round that is known to its end, wherever its cursor is.
+    /// The result of a round that is simulated to its end, wherever its cursor is.
     pub fn of(run: &dyn Run) -> Option<PaymentResult> {
         let episode = Episode::of(run)?;
         let ending = ending(run, episode);
@@ -164,7 +164,7 @@ fn ending(run: &dyn Run, episode: Episode) -> Ending {
     let is_scene = |scene| episode.scene == scene && !episode.is_user_write();
     let is_about_paying =
         is_scene(PlaygroundScene::NetworkSplits) || is_scene(PlaygroundScene::FollowerDown);
-    let is_visitors = |read: OpId| read.number >= OpId::SCRIPTED;
+    let is_by_user = |read: OpId| read.number >= OpId::SCRIPTED;
     let has_failed = |read| outcome(read) != Some(Outcome::Answered);
     let is_wrong = |read| {
         FinishedOperation::of(run, read).is_some_and(|read| violation_at(run, read.end).is_some())
@@ -172,12 +172,12 @@ fn ending(run: &dyn Run, episode: Episode) -> Ending {
     match episode.deciding_read {
         _ if holders.is_out_of_reach() => Ending::Stuck,
         _ if violation_at(run, episode.end).is_some() => Ending::Stale,
-        Some(read) if is_visitors(read) && has_failed(read) => Ending::NoRead,
+        Some(read) if is_by_user(read) && has_failed(read) => Ending::NoRead,
         _ if holders.acknowledger_crashed => Ending::Safe,
         Some(read) if has_failed(read) => Ending::NoRead,
         Some(read) if is_wrong(read) => Ending::Stale,
         _ if is_scene(PlaygroundScene::TwoPay) => Ending::Both,
-        Some(read) if is_visitors(read) || !is_about_paying => Ending::Fresh,
+        Some(read) if is_by_user(read) || !is_about_paying => Ending::Fresh,
         _ => Ending::Paid,
     }
 }
@@ -185,15 +185,7 @@ fn ending(run: &dyn Run, episode: Episode) -> Ending {
 /// If two pay at once: whether a payer sends a new balance, and not the amount to subtract.
 pub(crate) fn reads_then_writes(run: &dyn Run) -> bool {
     run.records().iter().any(|record| {
-        matches!(
-            record.kind,
-            Kind::Invoked {
-                op: SECOND_PAYMENT,
-                action: Action::Write {
-                    change: Change::Set(_),
-                    ..
-                }
-            }
-        )
+        matches!(record.kind, Kind::Invoked { op: SECOND_PAYMENT, action }
+            if matches!(action, Action::Write { change: Change::Set(_), .. }))
     })
 }

@@ -1,4 +1,5 @@
-//! The caption at the end of a film: the result, and its cause.
+//! The caption at the end of a payment's playback: a headline with the result, and a line with its cause.
+//! The [`Episode`] is the part of the run from the write to its result. On the screen, “done” means acknowledged.
 
 use narration::quantity::wait_words;
 use narration::{Caption, news};
@@ -15,19 +16,20 @@ use text::{tr, trn};
 use super::counterexample::why_kept;
 use super::result::{failed_write, reads_then_writes, tested_promise};
 use super::{Ending, Holders, PaymentResult};
-use crate::caption::Narrator;
-use crate::live::quorums_overlap;
-use crate::{Mode, Setup, ack_rule};
+use crate::narrator::{Narrator, ack_rule};
+use crate::setup::{Mode, Setup, quorums_overlap};
+
+type HeadlineAndCause = (String, String);
 
 impl Narrator<'_> {
-    /// The arms are in the order of what matters most: a loss, the visitor's own read, a write that has survived, the visitor's
+    /// The arms are in the order of what matters most: a loss, the user's own read, a write that has survived, the user's
     /// last fault, and then any other ending.
     pub(super) fn result_caption(&self, episode: Episode, result: PaymentResult) -> Caption {
         let Narrator { run, index } = *self;
         let last_operation = FinishedOperation::of(run, episode.last_read.unwrap_or(episode.write));
         let ends_with_fault =
             user_action_times(run).any(|at| last_operation.is_none_or(|op| at > op.end));
-        let ends_with_visitors_read = !ends_with_fault
+        let ends_with_user_read = !ends_with_fault
             && episode
                 .last_read
                 .is_some_and(|read| read.number >= OpId::SCRIPTED);
@@ -37,23 +39,23 @@ impl Narrator<'_> {
         let who = self.client_name(episode.write);
         let read_sentence = self.operation_sentence(episode.last_read);
         let (headline, text) = match result.ending {
-            Ending::Lost => self.lost(episode, result),
-            Ending::Conflict => self.conflict(episode),
+            Ending::Lost => self.describe_loss(episode, result),
+            Ending::Conflict => self.describe_conflict(episode),
             Ending::Stuck => (
                 tr!("Only copies that are down have {who}’s write."),
                 news::faults(run, index),
             ),
-            _ if ends_with_visitors_read && !read_is_the_result => {
+            _ if ends_with_user_read && !read_is_the_result => {
                 (read_sentence, news::faults(run, index))
             }
-            Ending::Safe => self.safe(episode),
+            Ending::Safe => self.describe_survival(episode),
             _ if ends_with_fault && let Some(fault) = self.last_action() => {
                 (fault, self.faults_and_rule())
             }
             Ending::NoRead | Ending::Refused | Ending::NoAnswer => {
-                self.failed(episode, result.ending)
+                self.describe_failure(episode, result.ending)
             }
-            Ending::Paid => self.paid(episode, result),
+            Ending::Paid => self.describe_payment(episode, result),
             Ending::Both => {
                 let cause = if run.scenario().structure.has_one_log() {
                     tr!(
@@ -72,20 +74,18 @@ impl Narrator<'_> {
         Caption { headline, text }
     }
 
-    fn lost(&self, episode: Episode, result: PaymentResult) -> (String, String) {
+    fn describe_loss(&self, episode: Episode, result: PaymentResult) -> HeadlineAndCause {
+        let who = self.client_name(episode.write);
         let headline = if is_payment(episode) {
-            tr!(
-                "{who}’s payment is lost for good.",
-                who = self.client_name(episode.write)
-            )
+            tr!("{who}’s payment is lost for good.")
         } else {
             tr!("A write that was “done” is lost for good.").to_owned()
         };
         let is_split = episode.scene == Scene::NetworkSplits;
-        let done_at = episode.start.after_us(result.wait_us);
+        let acked_at = episode.start.after_us(result.wait_us);
         let mut records = self.run.records().iter();
         let fell_back_to_async = records
-            .any(|record| matches!(record.kind, Kind::FellBack { .. }) && record.at <= done_at);
+            .any(|record| matches!(record.kind, Kind::FellBack { .. }) && record.at <= acked_at);
         let copies = Holders::of(self.run, episode).when_done.count_ones();
         let has_new_leader = self.run.records()[..self.run.happened()]
             .iter()
@@ -96,12 +96,12 @@ impl Narrator<'_> {
         } else if (is_split || copies > 1) && has_new_leader {
             tr!("The others chose a new leader, which never got it.").to_owned()
         } else {
-            held_by(copies)
+            describe_holders(copies)
         };
         (headline, cause)
     }
 
-    fn conflict(&self, episode: Episode) -> (String, String) {
+    fn describe_conflict(&self, episode: Episode) -> HeadlineAndCause {
         if !is_payment(episode) || episode.scene != Scene::TwoPay {
             let cause = news::conflict_words(self.run, self.index).unwrap_or_default();
             return (tr!("One write overwrites another.").to_owned(), cause);
@@ -116,20 +116,18 @@ impl Narrator<'_> {
             Winner::Edit => tr!("One payment hides the other."),
             _ => tr!("One payment overwrites the other."),
         };
-        (
-            headline.to_owned(),
-            sentences(&[cause, tr!("$10 should be left.")]),
-        )
+        let cause = sentences(&[cause, tr!("$10 should be left.")]);
+        (headline.to_owned(), cause)
     }
 
-    fn safe(&self, episode: Episode) -> (String, String) {
+    fn describe_survival(&self, episode: Episode) -> HeadlineAndCause {
         let who = self.client_name(episode.write);
         let mut headline = if is_payment(episode) {
             tr!("{who}’s payment is safe.")
         } else {
             tr!("{who}’s write is safe.")
         };
-        let mut cause = held_by(Holders::of(self.run, episode).when_done.count_ones());
+        let mut cause = describe_holders(Holders::of(self.run, episode).when_done.count_ones());
         let is_unanswered = |read: &OpId| {
             FinishedOperation::of(self.run, *read)
                 .is_none_or(|read| read.outcome != Outcome::Answered)
@@ -149,13 +147,11 @@ impl Narrator<'_> {
         (headline, sentences(&[&*cause, outage]))
     }
 
-    fn paid(&self, episode: Episode, result: PaymentResult) -> (String, String) {
+    fn describe_payment(&self, episode: Episode, result: PaymentResult) -> HeadlineAndCause {
         let (who, time) = (self.client_name(episode.write), wait_words(result.wait_us));
         if !is_payment(episode) {
-            return (
-                tr!("{who}’s write was “done” in {time}."),
-                self.faults_and_rule(),
-            );
+            let headline = tr!("{who}’s write was “done” in {time}.");
+            return (headline, self.faults_and_rule());
         }
         let round = self.run.scenario();
         let has_independent_leaders =
@@ -170,7 +166,7 @@ impl Narrator<'_> {
         (tr!("{who} has paid, in {time}."), cause)
     }
 
-    fn failed(&self, episode: Episode, ending: Ending) -> (String, String) {
+    fn describe_failure(&self, episode: Episode, ending: Ending) -> HeadlineAndCause {
         let Narrator { run, index } = *self;
         let op = failed_write(run, episode)
             .or(episode.deciding_read)
@@ -207,8 +203,8 @@ impl Narrator<'_> {
     }
 
     fn why_no_answer(&self, episode: Episode, write: OpId) -> String {
-        // The situation's own fault is already on its button.
-        let cause = if self.has_visitor_acted() {
+        // A fault that is not the user's is already named on the situation's button.
+        let cause = if self.has_user_acted() {
             self.faults_and_rule()
         } else {
             ack_rule(self.run)
@@ -220,7 +216,7 @@ impl Narrator<'_> {
     }
 }
 
-/// Why a read was right, if there is more to say than the rule.
+/// Explains why a read was right, if there is more to say than the acknowledgement rule.
 pub(super) fn why_guaranteed(
     run: &dyn Run,
     episode: Episode,
@@ -238,12 +234,12 @@ pub(super) fn why_guaranteed(
     .map(str::to_owned)
 }
 
-/// Whether the episode's write is Alice's payment, and not her question or a write that the visitor has added.
+/// Whether the episode's write is Alice's payment, and not her question or a write that the user has added.
 fn is_payment(episode: Episode) -> bool {
     !episode.is_user_write() && episode.scene != Scene::Chat
 }
 
-fn held_by(copies: u32) -> String {
+fn describe_holders(copies: u32) -> String {
     trn!(
         copies,
         "Only one copy had it when it was “done”.",

@@ -1,4 +1,4 @@
-//! Converts between an [`Action`] and an entry of a script, such as `{"cut": "L", "from": "F1"}`.
+//! Converts between a user's [`Action`] and the JSON entry of a scenario's script or of a URL, such as `{"cut": "L", "from": "F1"}`.
 
 use replication::primitives::ids::NodeId;
 use replication::scenario::{Scenario, Trigger, rename_replicas};
@@ -6,7 +6,7 @@ use serde_json::{Map, Value as Json, json};
 
 use crate::{Action, ActionKind, Links, Target};
 
-/// What URLs call the copies, in every mode. A round has its own names, such as A and B, or Oslo and Lima.
+/// What URLs call the replicas, in every mode. A round (a generated scenario) has its own names, such as A and B, or Oslo and Lima.
 const URL_NAMES: [&str; 12] = [
     "L", "F1", "F2", "F3", "F4", "F5", "F6", "F7", "F8", "F9", "F10", "F11",
 ];
@@ -34,15 +34,15 @@ impl Action {
             .iter()
             .find_map(|(verb, object)| read_kind(verb, object, fields.get("from")))
             .unwrap_or(ActionKind::OneOff);
-        let typed = write_kind(&kind);
-        fields.retain(|name, _| typed.get(name).is_none());
+        let kind_fields = write_kind(&kind);
+        fields.retain(|name, _| kind_fields.get(name).is_none());
         Action {
             kind,
             arguments: fields,
         }
     }
 
-    /// Its entry in a URL, without a time.
+    /// The action's entry in a URL, without a time.
     pub fn url_entry(&self) -> Json {
         let mut entry = write_kind(&self.kind);
         for (name, value) in &self.arguments {
@@ -51,7 +51,7 @@ impl Action {
         entry
     }
 
-    /// Reads an entry that calls the copies as this round does.
+    /// Reads an entry that uses this round's names for the replicas.
     pub fn of_round_entry(round: &Scenario, mut entry: Json) -> Self {
         let renames = Vec::from_iter(replica_names(round).zip(URL_NAMES));
         rename_replicas(&mut entry, &renames);
@@ -60,7 +60,7 @@ impl Action {
         Action::of_url_entry(fields)
     }
 
-    /// Its entry in a round. `leader` finds the copy that a crash of the leader hits.
+    /// The action's entry in a round's script. `leader` finds the replica that a crash of the leader hits.
     pub(super) fn round_entry(
         &self,
         round: &Scenario,
@@ -152,13 +152,12 @@ fn write_side(side: &[Target]) -> Json {
 
 fn read_target(name: &Json) -> Option<Target> {
     let name = name.as_str()?;
-    Some(
-        match URL_NAMES.iter().position(|replica| *replica == name) {
-            Some(position) => Target::Replica(NodeId(position as u8)),
-            None if name == "leader" => Target::Leader,
-            None => Target::Named(name.to_owned()),
-        },
-    )
+    let position = URL_NAMES.iter().position(|replica| *replica == name);
+    Some(match position {
+        Some(position) => Target::Replica(NodeId(position as u8)),
+        None if name == "leader" => Target::Leader,
+        None => Target::Named(name.to_owned()),
+    })
 }
 
 fn write_target(target: &Target) -> Json {

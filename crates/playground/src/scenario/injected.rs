@@ -1,6 +1,6 @@
-//! The script of the situations that are injected into live traffic.
+//! Turns the faults that are injected into live traffic into entries of the scenario's script.
 //!
-//! Whom a situation hits depends on what has happened before: on who leads, and on who says "done" next. A trial run finds out.
+//! Which replica a fault hits depends on who leads at that time, and on who acknowledges the next write. A trial run finds out.
 
 use std::sync::Arc;
 
@@ -16,17 +16,16 @@ use super::Round;
 use super::situations::{CRASH_AFTER_US, first_holder, follower, side_of_split};
 use crate::{Injection, Playground, Situation};
 
-/// The trial run looks for the next "done" in steps of this length, in microseconds.
+/// The trial run looks for the next acknowledgement in steps of this length.
 const STEP_US: u64 = 500_000;
 
 /// Adds each injection's fault to the round's script, and its repair if another injection follows.
 pub(super) fn add_script(playground: &Playground, round: &mut Round) {
     for (index, injection) in playground.injections.iter().enumerate() {
-        let until_ms = playground
-            .injections
-            .get(index + 1)
-            .map(|next| next.from_ms);
-        let Some([fault, mut repair]) = entries(playground, &round.scenario, *injection, until_ms)
+        let next = playground.injections.get(index + 1);
+        let until_ms = next.map(|next| next.from_ms);
+        let Some([fault, mut repair]) =
+            fault_and_repair(playground, &round.scenario, *injection, until_ms)
         else {
             continue;
         };
@@ -42,7 +41,7 @@ pub(super) fn add_script(playground: &Playground, round: &mut Round) {
 }
 
 /// The entry of a fault, and that of its repair without a time. `None` if nothing fails before `until_ms`.
-fn entries(
+fn fault_and_repair(
     playground: &Playground,
     scenario: &Scenario,
     Injection { situation, from_ms }: Injection,
@@ -74,7 +73,7 @@ fn entries(
             let mut run = trial_run();
             let leader = leaders(run.as_ref())[0];
             let until = until_ms.map_or(scenario.limits.time, |ms| SimTime(1000 * ms));
-            let [mut fault, repair] = match next_done(run.as_mut(), scenario.limits.time) {
+            let [mut fault, repair] = match next_acked_write(run.as_mut(), scenario.limits.time) {
                 Some((_, at)) if at.after_us(CRASH_AFTER_US) >= until => return None,
                 Some((op, _)) => {
                     let [mut fault, repair] = crash(acknowledger(playground, run.as_ref(), op)?);
@@ -95,7 +94,7 @@ fn entries(
     }
 }
 
-/// The leader of each partition at the cursor. The first copy stands in where there is none, or more than one by design.
+/// The leader of each partition at the cursor. The first replica stands in where there is none, or more than one by design.
 fn leaders(run: &dyn Run) -> Vec<NodeId> {
     let (structure, nodes) = (&run.scenario().structure, run.nodes());
     let leader = |partition: usize| {
@@ -103,16 +102,16 @@ fn leaders(run: &dyn Run) -> Vec<NodeId> {
             let log = node.logs.get(partition)?;
             (log.role == Role::Leader).then_some((log.epoch, node.id))
         });
-        let newest = terms
-            .max()
-            .filter(|_| structure.kind == ProtocolKind::SingleLeader);
-        newest.map_or(NodeId(0), |(_, node)| node)
+        match terms.max() {
+            Some((_, node)) if structure.kind == ProtocolKind::SingleLeader => node,
+            _ => NodeId(0),
+        }
     };
     Vec::from_iter((0..structure.partitions.max(1).into()).map(leader))
 }
 
-/// The first write after the cursor whose client hears "done" so early that the crash comes before `until`, and when it does.
-fn next_done(run: &mut dyn Run, until: SimTime) -> Option<(OpId, SimTime)> {
+/// Runs on to the next acknowledged write, and returns it with its end time. `None` unless the crash after it comes before `until`.
+fn next_acked_write(run: &mut dyn Run, until: SimTime) -> Option<(OpId, SimTime)> {
     let (mut searched, mut to) = (run.happened(), run.now());
     while to < until {
         to = to.after_us(STEP_US);
@@ -129,7 +128,7 @@ fn next_done(run: &mut dyn Run, until: SimTime) -> Option<(OpId, SimTime)> {
     None
 }
 
-/// The leader that has acknowledged a write or, without one, the first copy to do so.
+/// The leader that has acknowledged a write or, without one, the first replica to do so.
 fn acknowledger(playground: &Playground, run: &dyn Run, write_op: OpId) -> Option<NodeId> {
     if run.scenario().structure.kind == ProtocolKind::Leaderless {
         return Some(first_holder(playground, run.records(), write_op));

@@ -1,4 +1,4 @@
-//! The scenario of one round of live traffic.
+//! Generates the scenario for one round of live traffic: Alice posts questions and reloads, Bob answers, and Carol keeps reloading.
 
 use std::ops::Range;
 
@@ -9,14 +9,14 @@ use serde_json::{Value as Json, json};
 use super::entries::When;
 use super::settings::write_partitions;
 use super::{Round, injected, recovery_ms};
-use crate::live::{EARLIER_FAULTS_MS, ROUND_MS_MAX, WARM_UP};
+use crate::live_times::{EARLIER_FAULTS_MS, ROUND_MS_MAX, WARM_UP};
 use crate::{Playground, Situation, TimedAction};
 
 /// The usual length of a round, in seconds.
 const ROUND_S: u64 = 30;
 /// For each second, Alice has one question and Carol this many reloads. That fills a round, even without any delay.
 const RELOADS_PER_S: u64 = 4;
-/// Enough for a usual round with twelve copies that all answer each read.
+/// Enough for a usual round with twelve replicas that all answer each read.
 const RECORDS_MAX: u64 = 100_000;
 /// The questions' numbers rise from round to round. After this many they start again, so three digits are usually enough.
 const NUMBERED_ROUNDS: u64 = 32;
@@ -26,13 +26,13 @@ pub(super) fn write(playground: &Playground, document: &mut Json) {
     let client = |(name, steps): (&str, Vec<Json>)| {
         Json::from_iter([("name", Json::from(name)), ("does", steps.into())])
     };
-    let people = ["Alice", "Bob", "Carol"].into_iter();
-    document["clients"] = Json::from_iter(people.zip(steps(playground.seed, ROUND_S)).map(client));
+    let names = ["Alice", "Bob", "Carol"].into_iter();
+    document["clients"] = Json::from_iter(names.zip(steps(playground.seed, ROUND_S)).map(client));
     playground.setup.write(document);
     let lag_ms = playground.setup.lag_ms;
     // Nothing may time out only because of the lag.
-    let patience_ms = 8 * u64::from(lag_ms);
-    document["network"]["client_timeout_ms"] = json!(patience_ms.max(2_000));
+    let timeout_ms = 8 * u64::from(lag_ms);
+    document["network"]["client_timeout_ms"] = json!(timeout_ms.max(2_000));
     document["reads"]["policy"] = json!("any");
     document["limits"] = json!({ "time_ms": 1000 * ROUND_S, "records": RECORDS_MAX });
     if playground.setup.mode.kind() == "single_leader" {
@@ -40,7 +40,7 @@ pub(super) fn write(playground: &Playground, document: &mut Json) {
     }
 }
 
-/// Adds the visitor's actions, whose triggers count from time 0, and the injected situations.
+/// Adds the user's actions, whose triggers count from time 0, and the injected situations.
 pub(super) fn add_script(playground: &Playground, round: &mut Round) {
     let mut script = Vec::new();
     for TimedAction { when, action } in &playground.actions {
@@ -57,22 +57,20 @@ pub(super) fn add_script(playground: &Playground, round: &mut Round) {
     injected::add_script(playground, round);
 }
 
-/// When the system has got over the last injection, and the warm-up is over.
+/// When the system has recovered from the last injected fault, and the warm-up is over.
 pub(crate) fn steady_from_ms(playground: &Playground, round: &Scenario) -> u64 {
     let recovered_ms = playground.injections.last().map_or(0, |last| {
         last.from_ms + recovery_ms(round, last.situation) + discovery_ms(playground, round)
     });
-    let window_ms = WARM_UP.0 / 1000;
-    recovered_ms.clamp(window_ms, ROUND_MS_MAX - window_ms)
+    let warm_up_ms = WARM_UP.0 / 1000;
+    recovered_ms.clamp(warm_up_ms, ROUND_MS_MAX - warm_up_ms)
 }
 
 /// How much later the last coordinator may notice a split. Its timeout for a machine begins only when it first asks that one,
 /// and few requests reach it while each waits for the client's timeout.
 fn discovery_ms(playground: &Playground, round: &Scenario) -> u64 {
-    let (settings, is_split) = (
-        &round.settings,
-        playground.situation() == Situation::NetworkSplits,
-    );
+    let settings = &round.settings;
+    let is_split = playground.situation() == Situation::NetworkSplits;
     if is_split && settings.sloppy {
         settings.doubt_after_us.min(8 * settings.client_timeout_us) / 1000
     } else {
@@ -90,8 +88,9 @@ fn lengthened(playground: &Playground, fault_free: &Scenario) -> Option<Json> {
     document["limits"]["time_ms"] = json!(1000 * length_s);
     document["limits"]["records"] = json!(RECORDS_MAX * length_s / ROUND_S);
     for (index, all) in steps(playground.seed, length_s).into_iter().enumerate() {
-        if let Some(Json::Array(own)) = document.pointer_mut(&format!("/clients/{index}/does")) {
-            own.extend(all.into_iter().skip(own.len()));
+        let pointer = format!("/clients/{index}/does");
+        if let Some(Json::Array(existing)) = document.pointer_mut(&pointer) {
+            existing.extend(all.into_iter().skip(existing.len()));
         }
     }
     Some(document)
@@ -107,7 +106,7 @@ fn steps(seed: u64, length_s: u64) -> [Vec<Json>; 3] {
     for index in 0..length_s {
         let number = first_question + index;
         let asking_step = alice.len();
-        // The visitor's actions are timed from Alice's first step, so that begins at 0.
+        // The user's actions are timed from Alice's first step, so that begins at 0.
         let wait_ms = if index == 0 {
             0
         } else {

@@ -1,7 +1,7 @@
 //! Turns a [`Playground`] into a scenario. Only this module writes JSON.
 //!
 //! The activity writes a document with its clients and the `settings` of the mode. The `patches` of the extras go on top, and
-//! the script comes last. Links depend on the result: `tests/integration/links.txt` has their fingerprints.
+//! the script comes last. Shared URLs depend on the result: `tests/integration/links.txt` has their fingerprints.
 
 mod entries;
 mod injected;
@@ -22,23 +22,23 @@ pub use saved::OPENING;
 pub(crate) use situations::detection_us;
 use situations::recovery_ms;
 
-/// A scenario, and which of the visitor's choices are in it.
+/// A scenario, and which of the user's choices are in it.
 pub struct Round {
     /// The scenario.
     pub scenario: Scenario,
     /// For each extra (a preset, a fix or a single setting), whether it is in force.
     pub extra_statuses: Vec<ExtraStatus>,
-    /// Why actions were left out, such as the crash of a copy that no longer exists.
+    /// Why actions were left out, such as the crash of a replica that no longer exists.
     pub left_out: Vec<ScenarioError>,
 }
 
 impl Playground {
-    /// Its scenario.
+    /// Generates the scenario.
     pub fn scenario(&self) -> Scenario {
         self.round().scenario
     }
 
-    /// Its scenario, with what did not fit.
+    /// Generates the scenario, and reports which extras and actions did not fit.
     pub fn round(&self) -> Round {
         let mut round = self.round_without_faults();
         match self.activity {
@@ -77,7 +77,7 @@ impl Playground {
 }
 
 impl Round {
-    /// Makes its scenario from a document and a script. Entries that the core rejects are left out.
+    /// Replaces the scenario with `document` plus `script`. Entries that fail validation are left out.
     fn set_script(&mut self, document: &Json, mut script: Vec<Json>) {
         for entry in &mut script {
             complete_entry(entry);

@@ -1,4 +1,4 @@
-//! Applies an [`Extra`] to a scenario, and finds the patches by which two scenarios differ.
+//! Applies an [`Extra`] (a preset, a fix or an edited setting) to a scenario's JSON, and diffs two scenarios into patches.
 
 use replication::scenario::{Scenario, pointer};
 use serde_json::{Value as Json, json};
@@ -35,7 +35,7 @@ pub(super) fn apply(
     apply_anyway(setup, extra, scenario)
 }
 
-/// The same, even if the extra is a preset whose system does not offer this setup.
+/// Like [`apply`], even if the extra is a preset whose real system does not offer this setup.
 pub(crate) fn apply_anyway(setup: Setup, extra: &Extra, scenario: &mut Scenario) -> ExtraStatus {
     let mut document = scenario.document.clone();
     if extra.is_preset() {
@@ -50,8 +50,9 @@ pub(crate) fn apply_anyway(setup: Setup, extra: &Extra, scenario: &mut Scenario)
         document["protocol"]["coordinator"] = json!("node");
     }
     if extra.is_preset() && extra.sets("/protocol/quorum", "sloppy") {
-        outwait_lag(setup, &mut document["protocol"]["doubt_after_ms"]);
+        stretch_timeout(setup, &mut document["protocol"]["doubt_after_ms"]);
     }
+    // Replaces the scenario if the document is valid, and still has the user's mode and sliders.
     let mut adopt =
         |document: Json, on_success: ExtraStatus| match Scenario::from_document(document) {
             Ok(changed) if Setup::of(&changed).clamped() == setup => {
@@ -64,32 +65,32 @@ pub(crate) fn apply_anyway(setup: Setup, extra: &Extra, scenario: &mut Scenario)
     if !extra.is_preset() {
         return adopt(document, ExtraStatus::Whole);
     }
-    // A preset always gets the visitor's N. It keeps its own W and R if the sliders agree with them.
+    // A preset always gets the user's N. It keeps its own W and R if the sliders agree with them.
     setup.write_copies(&mut document["protocol"]);
     if adopt(document.clone(), ExtraStatus::Whole) == ExtraStatus::Whole {
         return ExtraStatus::Whole;
     }
-    let own_rule = document["protocol"]["ack"].clone();
-    let keeps_rule = setup.mode == Mode::SemiSync;
-    // The system's own rule for "done" stays if it can, with another number of followers.
-    if keeps_rule
-        && let Some(count) = ["k", "first", "any"]
+    let preset_ack = document["protocol"]["ack"].clone();
+    let keeps_preset_ack = setup.mode == Mode::SemiSync;
+    // The preset's acknowledgement rule stays if it can, with another number of followers.
+    if keeps_preset_ack
+        && let Some(count_field) = ["k", "first", "any"]
             .iter()
-            .find(|name| own_rule.get(name).is_some())
+            .find(|name| preset_ack.get(name).is_some())
     {
-        document["protocol"]["ack"][count] = json!(setup.w - 1);
+        document["protocol"]["ack"][count_field] = json!(setup.w - 1);
         if adopt(document.clone(), ExtraStatus::Adapted) == ExtraStatus::Adapted {
             return ExtraStatus::Adapted;
         }
     }
     setup.write_quorums(&mut document["protocol"]);
-    if keeps_rule && let Some(when) = own_rule.get("when") {
+    if keeps_preset_ack && let Some(when) = preset_ack.get("when") {
         document["protocol"]["ack"]["when"] = when.clone();
     }
     adopt(document, ExtraStatus::Adapted)
 }
 
-/// Takes back the playground's own choices that a preset does not overwrite, and that are untrue of the real system.
+/// Undoes the playground's defaults that a preset does not overwrite, and that are untrue of the real system.
 fn undo_simplifications(preset: &Extra, document: &mut Json) {
     let mut replace = |pointer: &str, value: Json| {
         if let Some(written) = document.pointer_mut(pointer) {
@@ -109,7 +110,7 @@ fn undo_simplifications(preset: &Extra, document: &mut Json) {
     );
 }
 
-/// Whether clients coordinate, although only a copy can: it numbers the writes of version vectors, and a read policy chooses it.
+/// Whether clients coordinate, although only a replica can: it numbers the writes of version vectors, and a read policy chooses it.
 fn needs_coordinating_copy(document: &Json) -> bool {
     let protocol = &document["protocol"];
     let has_vectors = protocol
@@ -119,22 +120,18 @@ fn needs_coordinating_copy(document: &Json) -> bool {
 }
 
 /// A sloppy quorum replaces a machine that answers late. A timeout below the lag would use up the spare machines on healthy ones.
-fn outwait_lag(setup: Setup, timeout_ms: &mut Json) {
-    let least_ms = SLOPPY_TIMEOUT_LAGS * u64::from(setup.lag_ms);
-    if timeout_ms.as_u64().is_some_and(|ms| ms < least_ms) {
-        *timeout_ms = json!(least_ms);
+fn stretch_timeout(setup: Setup, timeout_ms: &mut Json) {
+    let min_ms = SLOPPY_TIMEOUT_LAGS * u64::from(setup.lag_ms);
+    if timeout_ms.as_u64().is_some_and(|ms| ms < min_ms) {
+        *timeout_ms = json!(min_ms);
     }
 }
 
 /// Whether a document has, at this pointer, the timeout that the playground gives a preset in place of its own.
 pub fn is_stretched_timeout(document: &Json, pointer: &str) -> bool {
-    let (protocol, lag_ms) = (
-        &document["protocol"],
-        &document["network"]["replication_lag_ms"],
-    );
-    let stretched_ms = lag_ms
-        .as_u64()
-        .map(|ms| ms.saturating_mul(SLOPPY_TIMEOUT_LAGS));
+    let protocol = &document["protocol"];
+    let lag_ms = document["network"]["replication_lag_ms"].as_u64();
+    let stretched_ms = lag_ms.map(|ms| ms.saturating_mul(SLOPPY_TIMEOUT_LAGS));
     pointer == "/protocol/doubt_after_ms"
         && protocol["quorum"] == "sloppy"
         && stretched_ms.is_some_and(|ms| protocol["doubt_after_ms"] == ms)

@@ -1,6 +1,6 @@
-//! The scenario of one payment. Alice first sets her balance, which is not played. Then she pays, and somebody reads.
+//! Generates the scenario of one payment. Alice first sets her balance, which is not played. Then she pays, and somebody reads.
 //!
-//! The lag is a median, so waits are several times the lag: long enough for an unusually slow message too.
+//! The [`Film`] says who reads. The lag is a median, so waits are several times the lag: long enough for a slow message too.
 
 use std::sync::LazyLock;
 
@@ -10,12 +10,13 @@ use serde_json::{Value as Json, json};
 
 use super::entries::When;
 use super::settings::{CLIENT_TIMEOUT_MS, write_partitions};
-use super::{Round, situations, staged_reads};
+use super::situations::{self, payment_delay_ms, propagation_ms};
+use super::{Round, staged_reads};
 use crate::{ActionKind, Film, Playground, Situation, TimedAction};
 
 /// Each click makes several whole runs, so they must stay short.
 const RECORDS_MAX: u32 = 30_000;
-/// A crash from before the film is this far ahead of the write, so that its failover is over.
+/// A crash from before playback is this far ahead of the write, so that its failover is over.
 const CRASH_AHEAD_MS: u64 = 3_000;
 /// A round without faults goes on after the payment for this long, plus this many times the lag.
 const AFTER_PAYMENT_MS: u64 = 8_000;
@@ -26,8 +27,8 @@ const BOB_LOOKS_AHEAD_MS: u64 = 1_000;
 const ALICE: usize = 0;
 const BOB: usize = 1;
 const PAYMENT_STEP: usize = 1;
-/// How long Alice waits between her payment and her read.
-const READ_DELAY: &str = "/clients/0/does/2/wait_ms";
+/// The JSON pointer to Alice's wait between her payment and her read.
+const READ_DELAY_POINTER: &str = "/clients/0/does/2/wait_ms";
 
 static PEOPLE: LazyLock<Json> = LazyLock::new(|| {
     serde_json::from_str(include_str!("people.json")).expect("the people are JSON")
@@ -45,7 +46,7 @@ pub(super) fn write(playground: &Playground, film: Film, document: &mut Json) {
         + AFTER_PAYMENT_MS
         + AFTER_PAYMENT_LAGS * u64::from(setup.lag_ms);
     if film == Film::Chat {
-        // It has two writes, one after the other.
+        // The chat has two writes, one after the other.
         time_ms *= 2;
         if setup.mode.kind() == "single_leader" {
             write_partitions(&mut document["protocol"]);
@@ -74,27 +75,14 @@ fn adapt_bank_clients(playground: &Playground, film: Film, clients: &mut Json) {
     }
 }
 
-/// How long Alice waits before she pays: until her opening balance has reached all copies.
-pub(super) fn payment_delay_ms(playground: &Playground) -> u64 {
-    propagation_ms(playground)
-}
-
-/// Enough time for a write to reach all copies.
-fn propagation_ms(playground: &Playground) -> u64 {
-    (8 * u64::from(playground.setup.lag_ms)).max(5_000)
-}
-
-/// Adds the situation's faults and the visitor's actions, and times the reads.
+/// Adds the situation's faults and the user's actions, and times the reads.
 pub(super) fn add_script(playground: &Playground, film: Film, round: &mut Round) {
     extend_client_timeout(playground, &mut round.scenario);
     let fault_free = &round.scenario;
     let mut script = situations::script(playground, fault_free);
-    script.extend(
-        playground
-            .actions
-            .iter()
-            .map(|action| timed_entry(playground, film, fault_free, action)),
-    );
+    for action in &playground.actions {
+        script.push(timed_entry(playground, film, fault_free, action));
+    }
     if !script.is_empty() {
         let document = lengthened(playground, fault_free);
         round.set_script(&document, script);
@@ -114,7 +102,7 @@ fn timed_entry(
 ) -> Json {
     let leader = || situations::acknowledging_copy(playground, fault_free);
     let write_ms = match film {
-        // It has no opening balance to wait for, so Alice asks as soon as playback begins.
+        // The chat has no opening balance to wait for, so Alice asks as soon as playback begins.
         Film::Chat => ROUND_START.0 / 1000,
         Film::OwnRead | Film::TwoReads => payment_delay_ms(playground),
     };
@@ -133,7 +121,7 @@ fn lengthened(playground: &Playground, fault_free: &Scenario) -> Json {
     let settle_ms = situations::settle_ms(playground, fault_free);
     let read_delay_ms = situations::settle_periods(playground) * settle_ms;
     if read_delay_ms > 0 {
-        _ = pointer::put(&mut document, READ_DELAY, json!(read_delay_ms));
+        _ = pointer::put(&mut document, READ_DELAY_POINTER, json!(read_delay_ms));
     }
     let timeout_ms = fault_free.settings.client_timeout_us / 1000;
     let mut time_ms = fault_free.limits.time.0 / 1000 + read_delay_ms + settle_ms;
@@ -149,18 +137,18 @@ fn lengthened(playground: &Playground, fault_free: &Scenario) -> Json {
     document
 }
 
-/// Lets the clients wait until the system's longest timeout has had its effect, unless the visitor has set their timeout.
+/// Lets the clients wait until the system's longest timeout has had its effect, unless the user has set their timeout.
 fn extend_client_timeout(playground: &Playground, scenario: &mut Scenario) {
-    let (settings, usual_ms) = (&scenario.settings, CLIENT_TIMEOUT_MS);
+    let settings = &scenario.settings;
     let longest_ms = situations::ack_timeout_us(settings)
         .max(settings.failure_timeout_us)
         .max(settings.doubt_after_us)
         / 1000;
     let needed_ms = longest_ms + propagation_ms(playground);
-    if settings.client_timeout_us == 1000 * usual_ms
-        && needed_ms > usual_ms
-        && let Ok(patient) = scenario.with("/network/client_timeout_ms", json!(needed_ms))
+    if settings.client_timeout_us == 1000 * CLIENT_TIMEOUT_MS
+        && needed_ms > CLIENT_TIMEOUT_MS
+        && let Ok(extended) = scenario.with("/network/client_timeout_ms", json!(needed_ms))
     {
-        *scenario = patient;
+        *scenario = extended;
     }
 }

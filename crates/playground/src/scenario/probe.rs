@@ -1,4 +1,4 @@
-//! A short scenario that tests whether the system still answers while some copies are down.
+//! A short scenario that tests whether the system still answers while some replicas are down.
 
 use replication::primitives::ids::NodeId;
 use replication::scenario::{Scenario, limits};
@@ -7,12 +7,12 @@ use serde_json::{Value as Json, json};
 use super::{Round, recovery_ms};
 use crate::Situation;
 
-/// When the copies crash.
+/// When the replicas crash.
 const CRASH_MS: u64 = 1_000;
-/// How often each person tries. The first attempt may meet a failover, and the second the new leader's own timeout.
+/// How often each client tries. The first attempt may meet a failover, and the second the new leader's own timeout.
 pub(crate) const ATTEMPTS: u32 = 3;
 
-/// A round of live traffic in which these copies crash. Then Alice and Bob write, and Carol reads, with time for the system
+/// A round of live traffic in which these replicas crash. Then Alice and Bob write, and Carol reads, with time for the system
 /// to recover between their attempts.
 pub(crate) fn with_copies_down(fault_free: &Scenario, down: &[NodeId]) -> Scenario {
     let pause_ms = recovery_ms(fault_free, Situation::LeaderCrashes);
@@ -28,18 +28,15 @@ pub(crate) fn with_copies_down(fault_free: &Scenario, down: &[NodeId]) -> Scenar
         attempts("write", json!({ "answer": 1 })),
         attempts("read", json!(["question", "answer"])),
     ];
-    for (client, own) in document["clients"]
-        .as_array_mut()
-        .into_iter()
-        .flatten()
-        .zip(steps)
-    {
-        client["does"] = own;
+    let clients = document["clients"].as_array_mut().into_iter().flatten();
+    for (client, steps) in clients.zip(steps) {
+        client["does"] = steps;
     }
     let timeout_ms = fault_free.settings.client_timeout_us / 1000;
     let time_ms = CRASH_MS + u64::from(ATTEMPTS) * (pause_ms + timeout_ms);
     document["limits"]["time_ms"] = json!(time_ms.min(*limits::RUN_MS.end()));
-    let crash = |node: &NodeId| json!({ "at_ms": CRASH_MS, "crash": fault_free.names.nodes[usize::from(node.0)] });
+    let names = &fault_free.names.nodes;
+    let crash = |node: &NodeId| json!({ "at_ms": CRASH_MS, "crash": names[usize::from(node.0)] });
     let mut round = Round {
         scenario: fault_free.clone(),
         extra_statuses: Vec::new(),

@@ -1,6 +1,6 @@
-//! Reads the playground's value from a document: a legacy round, or a round that was saved as a file.
+//! Recovers a [`Playground`] from a scenario that it generated: a saved file, or a *legacy* link of release 1.0 or 1.1.
 //!
-//! The page plays the document itself. It needs the value only for the next click, which builds a new round from it.
+//! The page plays the scenario itself. It needs the `Playground` only for the next click, which generates a new round from it.
 
 use std::sync::Arc;
 
@@ -16,12 +16,12 @@ use crate::{Action, Activity, Playground, TimedAction};
 pub const OPENING: &str = include_str!("opening.json");
 
 impl Playground {
-    /// The value with a document's scene, settings and actions. `None` for a story.
+    /// Returns the playground with a scenario's scene, settings and actions. `None` for a hand-written scenario.
     pub fn of_document(round: &Scenario, seed: u64) -> Option<Playground> {
         let mut playground = Playground::default()
             .in_scene(PlaygroundScene::of(round)?)
             .with_seed(seed);
-        // The short timeout of rounds up to 1.2.0 was not the visitor's choice, so it does not become an extra.
+        // The short timeout of rounds up to 1.2.0 was not the user's choice, so it does not become an extra.
         let has_short_timeout =
             round.settings.client_timeout_us == 4_000_000 && playground.activity != Activity::Live;
         let mut settings = round.clone();
@@ -31,21 +31,19 @@ impl Playground {
                 .ok()?;
         }
         playground = playground.with_settings_of(&settings);
-        playground.actions = playground.actions_of(round);
+        playground.actions = playground.user_actions_in(round);
         Some(playground)
     }
 
-    /// The entries of a round's script that the visitor has added.
-    fn actions_of(&self, round: &Scenario) -> Vec<TimedAction> {
+    /// The entries of a round's script that the user has added.
+    fn user_actions_in(&self, round: &Scenario) -> Vec<TimedAction> {
         let mut script = Vec::from_iter(&round.script);
         // Entries with a time come first. Those with a trigger keep the order of the document.
         sort_by_key(&mut script, |scripted| {
-            (
-                round.trigger(scripted.entry).is_some().into(),
-                scripted.at.0,
-            )
+            let has_trigger = round.trigger(scripted.entry).is_some();
+            (has_trigger.into(), scripted.at.0)
         });
-        // It is opened only if a time has to become a trigger.
+        // The run is opened only if a time has to become a trigger.
         let mut run = None;
         let mut actions = Vec::new();
         for scripted in script {
@@ -71,11 +69,8 @@ impl Playground {
                 None => None,
             };
             let entry = round.document["script"][usize::from(scripted.entry)].clone();
-            actions.push(TimedAction::new(
-                round,
-                Action::of_round_entry(round, entry),
-                when,
-            ));
+            let action = Action::of_round_entry(round, entry);
+            actions.push(TimedAction::new(round, action, when));
         }
         actions
     }

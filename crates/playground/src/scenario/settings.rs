@@ -1,4 +1,4 @@
-//! Writes the mode and the sliders into a document.
+//! Writes a [`Setup`] (the replication mode, N, W, R and the lag) into a scenario's JSON document.
 
 use replication::scenario::Scenario;
 use serde_json::{Value as Json, json};
@@ -7,7 +7,7 @@ use text::msg;
 use crate::setup::COPIES_MAX;
 use crate::{Mode, Setup};
 
-/// The regions of many leaders. The first person lives in the first one, and the others in the second.
+/// The regions of the multi-leader mode. The first client is in the first one, and the others in the second.
 const REGIONS: [&str; 2] = [
     msg!(context: "story", "Oslo"),
     msg!(context: "story", "Lima"),
@@ -15,7 +15,7 @@ const REGIONS: [&str; 2] = [
 
 /// The clients' usual timeout. It is longer than that of Semi-sync.
 pub(super) const CLIENT_TIMEOUT_MS: u64 = 15_000;
-/// The share of the lag that a read needs to reach a far copy. With the whole lag, a read would be so slow that the write
+/// The share of the lag that a read needs to reach a far replica. With the whole lag, a read would be so slow that the write
 /// nearly always arrives first, and W + R ≤ N would hardly ever show.
 const READ_LAG_SHARE: f64 = 0.25;
 
@@ -26,7 +26,7 @@ pub(super) fn write_partitions(protocol: &mut Json) {
 }
 
 impl Setup {
-    /// Writes its settings into a document that has people.
+    /// Writes the protocol, the network and the read policy into a document that has its clients already.
     pub(super) fn write(self, document: &mut Json) {
         document["protocol"] = json!({ "kind": self.mode.kind() });
         document["network"] = json!({
@@ -38,23 +38,19 @@ impl Setup {
         });
         document["reads"] = json!({ "policy": "any" });
         if self.mode != Mode::Leaderless {
-            // The core divides lag into sending, flight and applying. Here all of it is flight, which the stage can show.
+            // The simulator divides lag into sending, flight and applying. Here all of it is flight, which the stage can show.
             document["network"]["lag_split"] = json!({ "on_wire": 1 });
         }
         match self.mode {
             Mode::Leaderless => self.write_coordinator(&mut document["protocol"]),
             Mode::MultiLeader => {
-                // The distance comes on top of the lag. It only has to say which copies are near.
+                // The distance comes on top of the lag. It only has to say which replicas are near.
                 document["network"]["distance_ms"] = json!(0.01);
                 document["reads"]["policy"] = json!("nearest");
                 document["regions"] = json!([{ "name": REGIONS[0], "nodes": self.n.div_ceil(2) }, { "name": REGIONS[1], "nodes": self.n / 2 }]);
-                for (number, person) in document["clients"]
-                    .as_array_mut()
-                    .into_iter()
-                    .flatten()
-                    .enumerate()
-                {
-                    person["region"] = json!(REGIONS[number.min(1)]);
+                let clients = document["clients"].as_array_mut().into_iter().flatten();
+                for (index, client) in clients.enumerate() {
+                    client["region"] = json!(REGIONS[index.min(1)]);
                 }
             }
             _ => {
@@ -76,7 +72,7 @@ impl Setup {
         self.write_quorums(protocol);
     }
 
-    /// Each client writes to every copy itself. As in the other modes, one copy is near, and the others are the lag further away.
+    /// Each client writes to every replica itself. As in the other modes, one replica is near, and the others are the lag further away.
     fn write_coordinator(self, protocol: &mut Json) {
         protocol["coordinator"] = json!("client");
         protocol["near_replica"] = json!(true);
@@ -84,17 +80,15 @@ impl Setup {
         let median_ms = READ_LAG_SHARE * f64::from(self.lag_ms.max(1));
         protocol["legs"] =
             json!({ "r": { "lognormal": { "median_ms": median_ms, "p99_over_p50": 2 } } });
-        // A copy that is merely slow must not count as down.
+        // A replica that is merely slow must not count as down.
         protocol["doubt_after_ms"] = json!(5000);
     }
 
-    /// Writes N. Nodes that hold no copy stay, as far as there is room.
+    /// Writes N. Spare nodes, which hold no replica, stay as far as [`COPIES_MAX`] allows.
     pub(super) fn write_copies(self, protocol: &mut Json) {
         if let Some(copies) = protocol["copies"].as_u64() {
-            let spare = protocol["nodes"]
-                .as_u64()
-                .unwrap_or(0)
-                .saturating_sub(copies);
+            let nodes = protocol["nodes"].as_u64().unwrap_or(0);
+            let spare = nodes.saturating_sub(copies);
             protocol["copies"] = json!(self.n);
             protocol["nodes"] = json!(spare.saturating_add(self.n.into()).min(COPIES_MAX.into()));
         } else if self.mode != Mode::MultiLeader {
@@ -102,7 +96,7 @@ impl Setup {
         }
     }
 
-    /// Writes when a write is "done", and R.
+    /// Writes the acknowledgement rule, or W and R.
     pub(super) fn write_quorums(self, protocol: &mut Json) {
         match self.mode {
             Mode::Async => protocol["ack"] = json!({ "mode": "async" }),
@@ -114,7 +108,7 @@ impl Setup {
         }
     }
 
-    /// The setup that a scenario would have with `n` copies: a quorum such as "majority" grows with them. `None` if the
+    /// The setup that a scenario would have with `n` replicas: a quorum such as "majority" grows with them. `None` if the
     /// scenario is invalid then.
     pub(crate) fn of_resized(scenario: &Scenario, n: u32) -> Option<Setup> {
         let setup_with_n = |scenario: &Scenario| Setup {

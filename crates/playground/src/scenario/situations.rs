@@ -1,4 +1,5 @@
-//! Whom each [`Situation`] hits, and its script in a payment. That is timed by Alice's write, so every mode meets the same faults.
+//! The faults of each [`Situation`]: which replicas they hit, how long recovery takes, and their script entries in a payment.
+//! The entries are timed from Alice's write, so every replication mode meets the same faults.
 
 use std::sync::Arc;
 
@@ -8,39 +9,25 @@ use replication::scenario::{Ack, ProtocolKind, Scenario, Settings, Trigger};
 use replication::trace::{Kind, MessageKind, Record};
 use serde_json::{Value as Json, json};
 
-use super::payment::payment_delay_ms;
 use crate::setup::minority;
 use crate::{
     Action, ActionKind, Mode, Playground, Setup, Situation, Target, TimedAction, run_to_end,
 };
 
-/// How soon after a writer hears "done" the leader crashes.
+/// How soon after a write is acknowledged to its client the leader crashes.
 pub(super) const CRASH_AFTER_US: u64 = 1_000;
 /// How long a split goes on after Bob's payment on the other side.
 const HEAL_AFTER_US: u64 = 1_000_000;
 
-/// The situation's entries for the script of this scenario.
+/// Returns the script entries of the playground's situation. `fault_free` is the scenario that they will be added to.
 pub(super) fn script(playground: &Playground, fault_free: &Scenario) -> Vec<Json> {
     let names = &fault_free.names;
     let name = |node: NodeId| &names.nodes[usize::from(node.0)];
     let payment = playground.main_write();
-    let after_start = |wait_us| {
-        Trigger {
-            op: payment,
-            begun: true,
-            wait_us,
-        }
-        .to_json(names)
-    };
-    let after_end = |op, wait_us| {
-        Trigger {
-            op,
-            begun: false,
-            wait_us,
-        }
-        .to_json(names)
-    };
-    // One microsecond before Alice chooses a copy.
+    let trigger = |op, begun, wait_us| Trigger { op, begun, wait_us }.to_json(names);
+    let after_start = |op, wait_us| trigger(op, true, wait_us);
+    let after_end = |op, wait_us| trigger(op, false, wait_us);
+    // One microsecond before Alice chooses a replica.
     let opening_balance = OpId {
         number: 0,
         ..payment
@@ -65,14 +52,15 @@ pub(super) fn script(playground: &Playground, fault_free: &Scenario) -> Vec<Json
                 |when: Trigger| when.op == payment && (when.begun || when.wait_us < split_us);
             let mut triggers = playground.actions.iter().filter_map(|action| action.when);
             if triggers.any(is_during_split) {
-                // A visitor who acts during the split also decides when it ends.
+                // A user who acts during the split also decides when it ends.
                 return vec![cut];
             }
             let heals = after_end(payment, split_us);
             vec![cut, json!({ "once": heals, "heal": "all" })]
         }
         Situation::TwoPay => {
-            vec![json!({ "once": after_start(0), "client": "Bob", "add": { "balance": -30 } })]
+            let once = after_start(payment, 0);
+            vec![json!({ "once": once, "client": "Bob", "add": { "balance": -30 } })]
         }
     }
 }
@@ -100,7 +88,7 @@ impl Playground {
     }
 }
 
-/// The copy that is down. With one leader, it is the last one that is not among the `leaders` of the partitions.
+/// The replica that [`Situation::FollowerDown`] crashes. With one leader, it is the last one that is not among the `leaders`.
 pub(super) fn follower(scenario: &Scenario, leaders: &[NodeId]) -> NodeId {
     let followers = scenario.structure.replicas();
     match followers.filter(|node| !leaders.contains(node)).last() {
@@ -110,18 +98,16 @@ pub(super) fn follower(scenario: &Scenario, leaders: &[NodeId]) -> NodeId {
     }
 }
 
-/// The names to cut off from all others, so that Alice is left with a minority of the machines, from her `leader` on.
+/// The names to cut off from all others, so that Alice is left with a minority of the machines: `leader` and those after it.
 pub(super) fn side_of_split<'a>(
     playground: &Playground,
     scenario: &'a Scenario,
     leader: NodeId,
 ) -> Vec<&'a String> {
-    let Scenario {
-        names, structure, ..
-    } = scenario;
+    let (names, structure) = (&scenario.names, &scenario.structure);
     let n = playground.setup.n;
     let (copies, machines) = (minority(n), minority(structure.nodes.into()));
-    // Her other machines come after the first key's copies, so that she still has only a minority of each key's copies.
+    // Her other machines come after the first key's replicas, so that she still has only a minority of each key's replicas.
     let spares = n..n + machines.saturating_sub(copies);
     let is_with_alice = |node: &NodeId| {
         let is_in_her_region = structure.kind == ProtocolKind::MultiLeader
@@ -130,21 +116,13 @@ pub(super) fn side_of_split<'a>(
         after_leader < copies || spares.contains(&after_leader) || is_in_her_region
     };
     let name = |node: NodeId| &names.nodes[usize::from(node.0)];
+    let (near, far): (Vec<_>, Vec<_>) = structure.replicas().partition(is_with_alice);
     if structure.proxy().is_some() && !scenario.clients_coordinate() {
-        // All requests go through a coordinating proxy. Cutting off the far copies keeps it on her side.
-        structure
-            .replicas()
-            .filter(|node| !is_with_alice(node))
-            .map(name)
-            .collect()
+        // All requests go through a coordinating proxy. Cutting off the far replicas keeps it on her side.
+        far.into_iter().map(name).collect()
     } else {
         let alice = names.clients.first();
-        structure
-            .replicas()
-            .filter(is_with_alice)
-            .map(name)
-            .chain(alice)
-            .collect()
+        near.into_iter().map(name).chain(alice).collect()
     }
 }
 
@@ -155,6 +133,16 @@ pub(super) fn write_settings(playground: &Playground, document: &mut Json) {
         document["regions"][0]["nodes"] = json!(minority(n));
         document["regions"][1]["nodes"] = json!(n - minority(n));
     }
+}
+
+/// How long Alice waits before she pays: until her opening balance has reached all replicas.
+pub(super) fn payment_delay_ms(playground: &Playground) -> u64 {
+    propagation_ms(playground)
+}
+
+/// Enough time for a write to reach all replicas.
+pub(super) fn propagation_ms(playground: &Playground) -> u64 {
+    (8 * u64::from(playground.setup.lag_ms)).max(5_000)
 }
 
 /// Enough time for the system to settle after a fault: to notice it, to fail over, and to replicate.
@@ -192,7 +180,7 @@ pub(crate) fn detection_us(scenario: &Scenario, situation: Situation) -> u64 {
         _ if is_noticed => options.crash_timeout_us,
         // An election begins up to half a timeout late.
         _ if scenario.structure.has_one_log() => 3 * settings.failure_timeout_us / 2,
-        // Clients that coordinate ask every copy each time, so they have nothing to notice.
+        // Clients that coordinate ask every replica each time, so they have nothing to notice.
         ProtocolKind::Leaderless if options.clients_coordinate && !settings.sloppy => 0,
         ProtocolKind::Leaderless => settings.doubt_after_us,
         _ => 0,
@@ -220,7 +208,7 @@ pub(super) fn settle_periods(playground: &Playground) -> u64 {
     }
 }
 
-/// Alice's leader. Without one, it is the copy whose acknowledgement of her write arrives first in a run without faults.
+/// Alice's leader. Without one, it is the replica whose acknowledgement of her write arrives first in a run without faults.
 pub(super) fn acknowledging_copy(playground: &Playground, fault_free: &Scenario) -> NodeId {
     if fault_free.structure.kind != ProtocolKind::Leaderless {
         return NodeId(0);
@@ -229,14 +217,12 @@ pub(super) fn acknowledging_copy(playground: &Playground, fault_free: &Scenario)
     first_holder(playground, run.records(), playground.main_write())
 }
 
-/// Without a leader: the copy whose acknowledgement of a write arrives first.
+/// Without a leader: the replica whose acknowledgement of a write arrives first.
 pub(super) fn first_holder(playground: &Playground, records: &[Record], write_op: OpId) -> NodeId {
     let is_down_already = |node| {
         let crash = ActionKind::Crash(Target::Replica(node));
-        playground
-            .actions
-            .iter()
-            .any(|timed| timed.when.is_none() && timed.action.kind == crash)
+        let mut actions = playground.actions.iter();
+        actions.any(|timed| timed.when.is_none() && timed.action.kind == crash)
     };
     let coordinator_and_write = records.iter().find_map(|record| match record.kind {
         Kind::Acknowledged {
@@ -247,7 +233,7 @@ pub(super) fn first_holder(playground: &Playground, records: &[Record], write_op
     let first = records.iter().find_map(|record| {
         let cause = records[record.cause?.index()];
         match (record.kind, cause.kind) {
-            // The coordinator's own copy acknowledges without a message.
+            // The coordinator's own replica acknowledges without a message.
             (Kind::Stored { node, write, .. }, _)
                 if coordinator_and_write == Some((node, write)) =>
             {

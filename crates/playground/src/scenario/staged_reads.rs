@@ -1,12 +1,12 @@
-//! Times and routes the reads of the two films whose violation chance alone would seldom give.
+//! Times and routes the reads of a [`Film`] (one write and the reads after it), to force an anomaly that chance would seldom produce.
 //!
-//! For monotonic reads, Bob asks the first copy that shows the payment, and then the last one. For consistent prefix,
-//! Alice's question is held up on its way to the copies that Carol asks, so that the answer overtakes it.
-//! Bob reads as soon as a copy shows the question, and Carol as soon as hers shows the answer. These times come from trial
-//! runs, so the story is the same at every position of a slider.
+//! For monotonic reads, Bob asks the first replica that shows the payment, and then the last one. For consistent prefix,
+//! Alice's question is held up on its way to the replicas that Carol asks, so that the answer overtakes it.
+//! Bob reads as soon as a replica shows the question, and Carol as soon as hers shows the answer. These times come from trial
+//! runs, so the plot is the same at every position of a slider.
 //!
 //! An *arranged* film goes further, for settings under which even that breaks nothing. Its write is held up for long on the way
-//! to the copies that are read last.
+//! to the replicas that are read last.
 
 use std::sync::Arc;
 
@@ -22,16 +22,16 @@ use crate::payment::{ANSWER, PAYMENT, QUESTION};
 use crate::{Film, Mode, Setup, run_to_end};
 
 /// How many times the lag the question is held up, and for how long at most, in milliseconds.
-const HELD_LAGS: u64 = 6;
-const HELD_MAX_MS: u64 = 20_000;
-/// An arranged write is held up for at least this long, since the people need some time however short the lag is.
-const ARRANGED_MIN_MS: u64 = 1_000;
+const DELAY_LAGS: u64 = 6;
+const DELAY_MAX_MS: u64 = 20_000;
+/// An arranged write is held up for at least this long, since the clients need some time however short the lag is.
+const ARRANGED_DELAY_MIN_MS: u64 = 1_000;
 /// The replica that leads at first.
 const LEADER: NodeId = NodeId(0);
-/// A trial run is made in pieces of this many events, until all copies show a write.
+/// A trial run is made in pieces of this many events, until all replicas show a write.
 const EVENTS_AT_ONCE: u32 = 50;
 
-/// The round with the copies and the times that fit its settings. `None` if its film needs none.
+/// Returns the scenario with its reads timed and routed to fit its settings. `None` if the film needs no staging.
 pub(super) fn with_timed_reads(
     film: Film,
     is_arranged: bool,
@@ -40,42 +40,43 @@ pub(super) fn with_timed_reads(
     if film == Film::OwnRead && !is_arranged {
         return None;
     }
-    let least_ms = if is_arranged { ARRANGED_MIN_MS } else { 0 };
+    let min_ms = if is_arranged {
+        ARRANGED_DELAY_MIN_MS
+    } else {
+        0
+    };
     let setup = Setup::of(round);
-    let held_ms = (HELD_LAGS * u64::from(setup.lag_ms)).clamp(least_ms, HELD_MAX_MS);
+    let delay_ms = (DELAY_LAGS * u64::from(setup.lag_ms)).clamp(min_ms, DELAY_MAX_MS);
     // A leader shows a write once it is acknowledged. So if it waits for its only follower, only the leader can be late.
     let leader_is_late =
         is_arranged && setup.n == 2 && matches!(setup.mode, Mode::Sync | Mode::SemiSync);
     let arrange = |round: &Scenario| match film {
         Film::Chat if leader_is_late => time_chat(
-            &with_late_write(round, QUESTION, &[LEADER], held_ms)?,
+            &with_late_write(round, QUESTION, &[LEADER], delay_ms)?,
             Some(LEADER),
         ),
-        Film::Chat => time_chat(&with_late_question(round, held_ms)?, None),
+        Film::Chat => time_chat(&with_late_question(round, delay_ms)?, None),
         Film::TwoReads if is_arranged => {
             let late = if leader_is_late {
                 vec![LEADER]
             } else {
                 last_copies(round, BOB)
             };
-            time_two_reads(&with_late_write(round, PAYMENT, &late, held_ms)?)
+            time_two_reads(&with_late_write(round, PAYMENT, &late, delay_ms)?)
         }
         Film::TwoReads => time_two_reads(round),
-        Film::OwnRead => arrange_own_read(round, held_ms),
+        Film::OwnRead => arrange_own_read(round, delay_ms),
     };
-    // The trial runs leave out the visitor's actions during the film, which have a trigger (`once`). Otherwise adding
+    // The trial runs leave out the user's actions during the film, which have a trigger (`once`). Otherwise adding
     // one could move an earlier read.
     let script = round.document["script"].as_array()?;
-    let earlier_faults = script
-        .iter()
-        .filter(|entry| entry.get("once").is_none())
-        .cloned()
-        .collect();
-    let timed = arrange(&round.with("/script", earlier_faults).ok()?)?;
+    let earlier_faults = script.iter().filter(|entry| entry.get("once").is_none());
+    let trial = round.with("/script", earlier_faults.cloned().collect());
+    let timed = arrange(&trial.ok()?)?;
     timed.with("/script", script.clone().into()).ok()
 }
 
-/// How many copies the film picks for each read. With 0, it leaves the choice to the read policy.
+/// How many replicas the film picks for each read. With 0, it leaves the choice to the read policy.
 fn pinned_copies(round: &Scenario) -> usize {
     match (round.structure.kind, round.settings.reads) {
         (ProtocolKind::Leaderless, _) => usize::from(round.settings.r),
@@ -84,7 +85,7 @@ fn pinned_copies(round: &Scenario) -> usize {
     }
 }
 
-/// The last R copies of the balance in a reader's region. The first one is never among them.
+/// The last R replicas of the balance in a reader's region. The first one is never among them.
 fn last_copies(bank: &Scenario, reader: ClientId) -> Vec<NodeId> {
     let structure = &bank.structure;
     let region = structure.region_of(Place::Client(reader));
@@ -93,10 +94,10 @@ fn last_copies(bank: &Scenario, reader: ClientId) -> Vec<NodeId> {
     copies.split_off(copies.len().saturating_sub(Setup::of(bank).r as usize))
 }
 
-/// Alice reads from copies that her payment reaches late.
-fn arrange_own_read(bank: &Scenario, held_ms: u64) -> Option<Scenario> {
+/// Alice reads from replicas that her payment reaches late.
+fn arrange_own_read(bank: &Scenario, delay_ms: u64) -> Option<Scenario> {
     let late = last_copies(bank, ALICE);
-    let bank = with_late_write(bank, PAYMENT, &late, held_ms)?;
+    let bank = with_late_write(bank, PAYMENT, &late, delay_ms)?;
     if pinned_copies(&bank) != late.len() {
         return Some(bank);
     }
@@ -104,14 +105,15 @@ fn arrange_own_read(bank: &Scenario, held_ms: u64) -> Option<Scenario> {
         .ok()
 }
 
-/// The round in which a write is held up on its way to these copies. For a leader, its acknowledgement is.
+/// Delays a write on its way to the `late` replicas. If that is the leader, delays the followers' acknowledgements instead.
 fn with_late_write(
     round: &Scenario,
     write: WriteId,
     late: &[NodeId],
-    held_ms: u64,
+    delay_ms: u64,
 ) -> Option<Scenario> {
     let run = run_to_end(Arc::new(round.clone()), round.seed);
+    // The write's partition and log position, once it has been sent.
     let mut entry = None;
     let held_up = Delivery::of_each_sent(run.records()).filter_map(|(seq, sent)| {
         let record = run.records()[seq.index()];
@@ -129,8 +131,9 @@ fn with_late_write(
         };
         let name = |place| round.names.place(place);
         (is_about_write && late.contains(&to)).then(|| {
-            let at_ms = record.at.0 / 1000 + held_ms;
-            json!({ "message": message, "from": name(sent.from), "to": name(sent.to), "number": sent.number, "at_ms": at_ms })
+            let at_ms = record.at.0 / 1000 + delay_ms;
+            let (from, to) = (name(sent.from), name(sent.to));
+            json!({ "message": message, "from": from, "to": to, "number": sent.number, "at_ms": at_ms })
         })
     });
     round.with("/deliveries", held_up.collect()).ok()
@@ -141,7 +144,7 @@ fn names_of(round: &Scenario, copies: &[NodeId]) -> Json {
     copies.iter().map(name).collect()
 }
 
-/// Bob's first read goes to the copies that show the payment first, and his second to those that show it last.
+/// Bob's first read goes to the replicas that show the payment first, and his second to those that show it last.
 fn time_two_reads(bank: &Scenario) -> Option<Scenario> {
     let (mut shown, structure) = (arrivals(bank, PAYMENT), &bank.structure);
     shown.retain(|(copy, _)| {
@@ -158,12 +161,12 @@ fn time_two_reads(bank: &Scenario) -> Option<Scenario> {
     bank.with("/clients/1/does/1/ask", last).ok()
 }
 
-/// Bob reads where the question arrives first, and Carol where it is held up: at `late`, or else at the copies with the highest IDs.
+/// Bob reads where the question arrives first, and Carol where it is held up: at `late`, or else at the replicas with the highest IDs.
 fn time_chat(chat: &Scenario, late: Option<NodeId>) -> Option<Scenario> {
     let question = arrivals(chat, QUESTION);
     let copies: Vec<NodeId> = question.iter().map(|(copy, _)| *copy).collect();
     let count = pinned_copies(chat).min(copies.len());
-    // If Bob's copies are picked, the first arrival is enough. Otherwise every copy must have the question.
+    // If Bob's replicas are picked, the first arrival is enough. Otherwise every replica must have the question.
     let (_, bob_at) = *if count > 0 {
         question.first()?
     } else {
@@ -180,8 +183,8 @@ fn time_chat(chat: &Scenario, late: Option<NodeId>) -> Option<Scenario> {
     with_first_read(&chat, CAROL, carol_at, held_up)
 }
 
-/// The chat in which the question is late at the last R copies. The first copy always gets it in time.
-fn with_late_question(chat: &Scenario, held_ms: u64) -> Option<Scenario> {
+/// The chat in which the question is late at the last R replicas. The first replica always gets it in time.
+fn with_late_question(chat: &Scenario, delay_ms: u64) -> Option<Scenario> {
     let (message, sender) = match chat.structure.kind {
         ProtocolKind::SingleLeader => ("append", Place::Node(LEADER)),
         ProtocolKind::Leaderless if chat.clients_coordinate() => ("store", Place::Client(ALICE)),
@@ -192,13 +195,13 @@ fn with_late_question(chat: &Scenario, held_ms: u64) -> Option<Scenario> {
     let mut document = chat.document.clone();
     let asked_ms = first_step(&mut document, ALICE)?["wait_ms"].as_u64()?;
     let request_ms = document["network"]["client_ms"].as_u64().unwrap_or(0);
-    let at_ms = asked_ms + request_ms + held_ms;
+    let at_ms = asked_ms + request_ms + delay_ms;
     let late = |copy: u32| json!({ "message": message, "from": chat.names.place(sender), "to": names[copy as usize], "at_ms": at_ms });
     document["deliveries"] = (n.saturating_sub(r).max(1)..n).map(late).collect();
     Scenario::from_document(document).ok()
 }
 
-/// Sends a client's first read at this time, to these copies. If there are none, the read policy chooses.
+/// Sends a client's first read at this time, to these replicas. If there are none, the read policy chooses.
 fn with_first_read(
     round: &Scenario,
     reader: ClientId,
@@ -214,11 +217,11 @@ fn with_first_read(
     Scenario::from_document(document).ok()
 }
 
-fn first_step(document: &mut Json, person: ClientId) -> Option<&mut Json> {
-    document.pointer_mut(&format!("/clients/{}/does/0", person.0))
+fn first_step(document: &mut Json, client: ClientId) -> Option<&mut Json> {
+    document.pointer_mut(&format!("/clients/{}/does/0", client.0))
 }
 
-/// When each copy begins to show a write, in order.
+/// When each replica begins to show a write, in order.
 fn arrivals(round: &Scenario, write: WriteId) -> Vec<(NodeId, SimTime)> {
     let mut run = run::open(Arc::new(round.clone()), round.seed);
     loop {

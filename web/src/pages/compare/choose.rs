@@ -1,4 +1,4 @@
-//! A list of runs to compare with. A click on one shows both runs.
+//! The first step of the page "Compare": a list of runs to compare the open run with. A click on one shows both runs.
 
 use std::rc::Rc;
 
@@ -7,20 +7,19 @@ use text::language::{sentences, title};
 use text::tr;
 use yew::prelude::*;
 
-use super::take;
+use super::start_comparison;
 use crate::app::context::AppContext;
 
 #[derive(PartialEq, Properties)]
 pub struct Props {
     /// The context with the run that is compared.
     pub app: AppContext,
-    /// The runs to compare with.
+    /// The runs to compare with, in groups.
     pub offers: Rc<Vec<Offer>>,
 }
 
-/// A button for each run.
 #[component]
-pub fn Choose(props: &Props) -> Html {
+pub fn SecondRunPicker(props: &Props) -> Html {
     let app = &props.app;
     let store = app.store();
     let (title, name) = (title(&store.scenario.title), &store.branches.current().name);
@@ -28,12 +27,12 @@ pub fn Choose(props: &Props) -> Html {
         1 => tr!("Compare “{title}” with which run?"),
         _ => tr!("Compare “{title}” ({name}) with which run?"),
     };
-    let button = |group: usize, place: usize| {
+    let button = |group: usize, index: usize| {
         let offers = props.offers.clone();
         let onclick: Callback<MouseEvent> =
-            app.callback(move |app| take(app, &offers[group].rivals[place]));
-        let name = props.offers[group].rivals[place].name();
-        html! { <li key={place}><button type="button" {onclick}>{ name }</button></li> }
+            app.callback(move |app| start_comparison(app, &offers[group].rivals[index]));
+        let name = props.offers[group].rivals[index].name();
+        html! { <li key={index}><button type="button" {onclick}>{ name }</button></li> }
     };
     html! {
         <div class="choose">
@@ -42,7 +41,7 @@ pub fn Choose(props: &Props) -> Html {
                 for (number, offer) in props.offers.iter().enumerate() {
                     <section key={number} aria-labelledby={format!("offer-{number}")}>
                         <h3 id={format!("offer-{number}")}>{ &offer.name }</h3>
-                        <ul>{ for (0..offer.rivals.len()).map(|place| button(number, place)) }</ul>
+                        <ul>{ for (0..offer.rivals.len()).map(|index| button(number, index)) }</ul>
                     </section>
                 }
             </div>

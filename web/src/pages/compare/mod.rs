@@ -1,17 +1,16 @@
 //! Two runs side by side, with one cursor and one difference. With the same seed, both have the same random delays.
 //!
-//! The left run is on the visitor's context. The right one has its own context, and the left player moves the right one's
-//! cursor, so that the people in both are at the same step.
+//! The left run uses the app's main [`AppContext`]. The right one has its own context, and the left player moves the right one's
+//! cursor (playback position), so that the clients in both are at the same step.
 
 mod choose;
 mod results;
 mod standing;
 
-use app_logic::store::Intent;
 use std::rc::Rc;
 
 use app_logic::searches::offers::{CompareOffer, Offer, offers};
-use app_logic::store::Branches;
+use app_logic::store::{Branches, Comparison, Intent, SecondRun};
 use replication::fixes;
 use replication::scenario::Scenario;
 use text::language::title;
@@ -32,14 +31,13 @@ use crate::components::stage::announce::Announce;
 use crate::components::stage::caption::{language_of, pauses_for_words};
 use crate::components::widgets::per_tick::per_tick;
 use crate::platform;
-use app_logic::store::{Comparison, SecondRun};
-use choose::Choose;
+use choose::SecondRunPicker;
 use results::{Results, use_outcomes};
-use standing::Standing;
+use standing::RunHeader;
 
 const TITLE: &str = msg!("Two runs side by side");
 
-/// The list of runs to compare with, and then both runs.
+/// The page: first the list of runs to compare with, and then both runs.
 #[component]
 pub fn Compare(props: &AppProps) -> Html {
     let app = &props.app;
@@ -47,7 +45,7 @@ pub fn Compare(props: &AppProps) -> Html {
     let offers = {
         let store = app.store();
         let branches = store.branches.all().iter();
-        let branches = Vec::from_iter(branches.map(|it| (it.id, it.name.clone())));
+        let branches = Vec::from_iter(branches.map(|branch| (branch.id, branch.name.clone())));
         let key = (store.generation, branches);
         let app = app.clone();
         use_memo(key, move |_| app.with(|run, _| offers(&app.store(), run)))
@@ -55,7 +53,7 @@ pub fn Compare(props: &AppProps) -> Html {
     let head = html! {
         <div class="compare-head">
             <h2>{ tr(TITLE) }</h2>
-            // In a figure that begins with two runs, nothing would lead here again.
+            // An embedded figure that begins with two runs has no such button, because nothing would lead here again.
             if !routing::is_embedded() || app.store().branches.parent().is_some() {
                 <button type="button" onclick={app.callback(|app| app.dispatch(Intent::Compare(None)))}>{ tr!("Back to the run") }</button>
             }
@@ -72,21 +70,21 @@ pub fn Compare(props: &AppProps) -> Html {
                 { head }
             }
             if let Some(Comparison::With(rival)) = app.store().comparison.clone() {
-                <Pair key={rival.key()} app={app.clone()} {offers} rival={rival.clone()}/>
+                <RunPair key={rival.key()} app={app.clone()} {offers} rival={rival.clone()}/>
             } else {
-                <Choose app={app.clone()} {offers}/>
+                <SecondRunPicker app={app.clone()} {offers}/>
             }
         </main>
     }
 }
 
-/// Whether the runs are shown in the lecture view. A figure has none, because it has no window to fill.
+/// Whether the runs are shown in the full-window lecture view. An embedded figure has none, because it has no window to fill.
 fn is_lecture(app: &AppContext) -> bool {
     app.store().is_lecture && !app.is_choosing_second_run() && !routing::is_embedded()
 }
 
 #[derive(PartialEq, Properties)]
-struct PairProps {
+struct RunPairProps {
     app: AppContext,
     rival: SecondRun,
     offers: Rc<Vec<Offer>>,
@@ -94,62 +92,60 @@ struct PairProps {
 
 /// Both runs, their shared player, and their results.
 #[component]
-fn Pair(props: &PairProps) -> Html {
+fn RunPair(props: &RunPairProps) -> Html {
     let (app, rival) = (props.app.read_only(), &props.rival);
-    let other = {
+    let second = {
         let rival = rival.clone();
         use_app(move || initial_state(rival.scenario, rival.seed, "")).as_second_of(&app)
     };
     {
-        let (player, other) = (app.player().clone(), other.player().clone());
+        let (player, second) = (app.player().clone(), second.player().clone());
         let captions = app.store().captions.clone();
         use_effect_with((), move |()| {
-            other.run().cached_mut().set_captions(&captions);
-            player.set_second(Some(other));
+            second.run().cached_mut().set_captions(&captions);
+            player.set_second(Some(second));
             move || player.set_second(None)
         });
     }
-    let outcomes = use_outcomes(&app, &other);
+    let outcomes = use_outcomes(&app, &second);
     {
-        // Long runs become known later. The outcomes then draw this again.
+        // Long runs are simulated in the background. `use_outcomes` renders this again as they progress.
         let player = app.player().clone();
         use_effect(move || player.align_runs());
     }
     let lecture = is_lecture(&app);
-    let over = app.run().end_reason().is_some();
+    let has_ended = app.run().end_reason().is_some();
     let results = use_node_ref();
     {
         let results = results.clone();
-        use_effect_with(lecture && over, move |comes| {
-            if let (true, Some(results)) = (*comes, results.cast::<Element>()) {
+        use_effect_with(lecture && has_ended, move |is_revealed| {
+            if *is_revealed && let Some(results) = results.cast::<Element>() {
                 platform::bring_into_sight(&results);
             }
         });
     }
-    let as_it_is = use_memo(app.run().generation, |_| {
+    let left_setting = use_memo(app.run().generation, |_| {
         first_setting(&app.store().scenario, rival)
     });
     // Next to "semi-sync", the name "async" says more than the name of the run.
-    let name = match &*as_it_is {
-        Some(setting) => setting.clone(),
-        None => app.store().branches.current().name.clone(),
-    };
+    let branch_name = || app.store().branches.current().name.clone();
+    let name = (*left_setting).clone().unwrap_or_else(branch_name);
     html! {
         <>
             <div class="pair" onclick={pauses_for_words(&app)}>
                 <section class="side" aria-label={tr!("First run")}>
-                    { pick_left(&app, as_it_is.as_deref()) }
-                    <Standing app={app.clone()} other={other.clone()} side=0/>
-                    { per_tick(&app, RenderGroup::Caption, says) }
+                    { left_menu(&app, left_setting.as_deref()) }
+                    <RunHeader app={app.clone()} second={second.clone()} side=0/>
+                    { per_tick(&app, RenderGroup::Caption, run_caption) }
                     <Stage app={app.clone()} group={RenderGroup::Stage}/>
                     if routing::is_embedded() { <PrintedStill app={app.clone()} group={RenderGroup::Player}/> }
                 </section>
                 <section class="side" aria-label={tr!("Second run")}>
-                    { pick_right(&app, rival, &props.offers) }
-                    <Standing app={app.clone()} other={other.clone()} side=1/>
-                    { per_tick(&other, RenderGroup::Caption, says) }
-                    <Stage app={other.clone()} group={RenderGroup::Stage}/>
-                    if routing::is_embedded() { <PrintedStill app={other.clone()} group={RenderGroup::Player}/> }
+                    { right_menu(&app, rival, &props.offers) }
+                    <RunHeader app={app.clone()} second={second.clone()} side=1/>
+                    { per_tick(&second, RenderGroup::Caption, run_caption) }
+                    <Stage app={second.clone()} group={RenderGroup::Stage}/>
+                    if routing::is_embedded() { <PrintedStill app={second.clone()} group={RenderGroup::Player}/> }
                 </section>
             </div>
             <div class="player">
@@ -158,7 +154,7 @@ fn Pair(props: &PairProps) -> Html {
                 <Announce app={app.clone()} group={RenderGroup::ScreenReader}/>
             </div>
             // In a lecture, the results only appear at the end.
-            if !lecture || over {
+            if !lecture || has_ended {
                 <div class="ending" ref={results}>
                     <Results app={app.clone()} {outcomes} left={name} right={rival.name.clone()}/>
                 </div>
@@ -172,21 +168,20 @@ fn Pair(props: &PairProps) -> Html {
     }
 }
 
-/// The caption of one run.
-fn says(app: &AppContext) -> Html {
+fn run_caption(app: &AppContext) -> Html {
     let caption = app
         .with_highlighted(|run, index, violation| narration::state_caption(run, index, violation));
-    let of_text = language_of(app, &caption.text);
+    let text_language = language_of(app, &caption.text);
     let headline = AttrValue::from(caption.headline);
     html! {
         <p class="says">
-            <strong lang={language_of(app, &headline)}><Prose text={headline.clone()}/></strong>{ " " }<span lang={of_text}><Prose text={caption.text} after={headline}/></span>
+            <strong lang={language_of(app, &headline)}><Prose text={headline.clone()}/></strong>{ " " }<span lang={text_language}><Prose text={caption.text} after={headline}/></span>
         </p>
     }
 }
 
-/// `setting` is the value in the left run of the setting that differs.
-fn pick_left(app: &AppContext, setting: Option<&str>) -> Html {
+/// The menu that selects the left run among the branches of the undo tree. `setting` is the value of the setting that differs.
+fn left_menu(app: &AppContext, setting: Option<&str>) -> Html {
     let branches = &app.store().branches;
     let (rows, current) = (branches.all(), branches.current().id);
     let is_alone = rows.len() == 1;
@@ -204,10 +199,10 @@ fn pick_left(app: &AppContext, setting: Option<&str>) -> Html {
             <select class="left" {onchange}>
                 for row in rows {
                     <option key={row.id} value={row.id.to_string()} selected={row.id == current}>
-                        { match setting.filter(|_| row.id == current) {
-                            Some(setting) if is_alone => setting.to_owned(),
-                            Some(setting) => tr!("{setting} ({run})", run = row.name),
-                            None => row.name.clone(),
+                        { match setting {
+                            Some(setting) if row.id == current && is_alone => setting.to_owned(),
+                            Some(setting) if row.id == current => tr!("{setting} ({run})", run = row.name),
+                            _ => row.name.clone(),
                         } }
                     </option>
                 }
@@ -216,26 +211,27 @@ fn pick_left(app: &AppContext, setting: Option<&str>) -> Html {
     }
 }
 
-fn pick_right(app: &AppContext, rival: &SecondRun, groups: &Rc<Vec<Offer>>) -> Html {
+/// The menu that selects the right run. An option's value is its index among all groups.
+fn right_menu(app: &AppContext, rival: &SecondRun, groups: &Rc<Vec<Offer>>) -> Html {
     let onchange = {
         let (app, groups) = (app.clone(), groups.clone());
         Callback::from(move |event: Event| {
-            let place: Option<usize> = platform::changed(&event);
+            let index: Option<usize> = platform::changed(&event);
             let mut all = groups.iter().flat_map(|group| &group.rivals);
-            if let Some(offered) = place.and_then(|place| all.nth(place)) {
-                take(&app, offered);
+            if let Some(offered) = index.and_then(|index| all.nth(index)) {
+                start_comparison(&app, offered);
             }
         })
     };
-    let mut place = 0;
-    let mut known = false;
+    let mut index = 0;
+    let mut is_listed = false;
     let groups = groups.iter().map(|group| {
         let options = group.rivals.iter().map(|offered| {
-            let is_it = !known && rival.name == *offered.name();
-            known |= is_it;
-            let value = place.to_string();
-            place += 1;
-            html! { <option {value} selected={is_it}>{ offered.name() }</option> }
+            let is_selected = !is_listed && rival.name == *offered.name();
+            is_listed |= is_selected;
+            let value = index.to_string();
+            index += 1;
+            html! { <option {value} selected={is_selected}>{ offered.name() }</option> }
         });
         let options: Vec<Html> = options.collect();
         html! { <optgroup label={group.name.clone()}>{ for options }</optgroup> }
@@ -245,25 +241,25 @@ fn pick_right(app: &AppContext, rival: &SecondRun, groups: &Rc<Vec<Offer>>) -> H
         <label class="field">
             <span>{ tr!(context: "the second of two runs", "Second") }</span>
             <select class="right" {onchange}>
-                if !known { <option value="" selected=true>{ rival.name.clone() }</option> }
+                if !is_listed { <option value="" selected=true>{ rival.name.clone() }</option> }
                 { for groups }
             </select>
         </label>
     }
 }
 
-/// Puts another run beside the one on the context.
-fn take(app: &AppContext, offered: &CompareOffer) {
+fn start_comparison(app: &AppContext, offered: &CompareOffer) {
     match offered {
         CompareOffer::Branch(id, _) => app.compare_with_branch(*id),
         CompareOffer::Change(fix) => app.compare_with_change(fix),
     }
 }
 
-/// The setting in which the first run differs from the second, if that is a variant of it.
+/// Names the first run's value of the one setting in which it differs from the second, if that is a variant of it.
 pub fn first_setting(first: &Scenario, second: &SecondRun) -> Option<String> {
-    let is_story = [Branches::ORIGINAL_NAME, tr(Branches::ORIGINAL_NAME)].contains(&&*second.name);
-    if is_story || second.branch.is_some() {
+    let is_original =
+        [Branches::ORIGINAL_NAME, tr(Branches::ORIGINAL_NAME)].contains(&&*second.name);
+    if is_original || second.branch.is_some() {
         return None;
     }
     fixes::variant_to(&second.scenario, first).map(|fix| fix.name)

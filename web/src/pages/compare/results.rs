@@ -1,4 +1,4 @@
-//! Where two runs diverge, and how each ended.
+//! The results on the page "Compare": where two runs diverge, and a table of how each ended.
 
 use std::rc::Rc;
 
@@ -20,41 +20,37 @@ impl PartialEq for Summaries {
     fn eq(&self, other: &Self) -> bool {
         match (&self.0, &other.0) {
             (None, None) => true,
-            (Some(one), Some(other)) => {
-                Rc::ptr_eq(&one.0, &other.0) && Rc::ptr_eq(&one.1, &other.1)
+            (Some((left, right)), Some((other_left, other_right))) => {
+                Rc::ptr_eq(left, other_left) && Rc::ptr_eq(right, other_right)
             }
             _ => false,
         }
     }
 }
 
-/// Runs both to their ends, in pieces that leave the page time to draw.
+/// Simulates both runs to their ends, in short tasks that leave the page time to render.
 #[hook]
 pub fn use_outcomes(app: &AppContext, other: &AppContext) -> Summaries {
     let outcome = |app: &AppContext| app.run().cached_mut().summary();
-    let found = outcome(app).zip(outcome(other));
-    // Each piece renders this again. It simulates both runs, because the second is beside the first.
-    let known = found.is_none().then(|| {
-        (
-            app.run().has_second_run(),
-            [app, other].map(|app| app.run().cached().progress()),
-        )
+    let summaries = outcome(app).zip(outcome(other));
+    // Each task changes `progress`, which schedules the next one. `simulate_ahead` advances the second run too.
+    let progress = summaries.is_none().then(|| {
+        let each = [app, other].map(|app| app.run().cached().progress());
+        (app.run().has_second_run(), each)
     });
-    use_deferred(app, known, 0, |run, _| {
+    use_deferred(app, progress, 0, |run, _| {
         run.simulate_ahead(&platform::now_ms)
     });
-    Summaries(found)
+    Summaries(summaries)
 }
 
 #[derive(Clone, Properties)]
 pub struct Props {
     /// The context with the left run.
     pub app: AppContext,
-    /// The results of both runs.
     pub outcomes: Summaries,
-    /// The name of the left run.
+    /// The names of the two runs.
     pub left: AttrValue,
-    /// The name of the right run.
     pub right: AttrValue,
 }
 
@@ -70,27 +66,22 @@ impl PartialEq for Props {
 #[component]
 pub fn Results(props: &Props) -> Html {
     let app = &use_ticks(&props.app, RenderGroup::Text);
-    let course = app.run().comparison();
-    let there = app.run().divergence_time().map(|at| {
+    let comparison = app.run().comparison();
+    let jump_button = app.run().divergence_time().map(|at| {
         let onclick: Callback<MouseEvent> = app.run_callback(move |app, _| app.pause_at(at));
         html! { <button type="button" class="link" {onclick}>{ tr!("Go there") }</button> }
     });
-    let rows = props
-        .outcomes
-        .0
-        .as_ref()
-        .map(|(left, right)| (outcome_rows(left, right), left.clone(), right.clone()));
     html! {
         <section class="outcome" aria-labelledby="outcome-title">
             <h3 id="outcome-title">{ tr!("The first difference, and how each run ended") }</h3>
-            if let Some(course) = &course {
-                <p class="parting-words" role="status">{ course.words() }{ " " }{ for there }</p>
+            if let Some(comparison) = &comparison {
+                <p class="parting-words" role="status">{ comparison.words() }{ " " }{ for jump_button }</p>
             }
-            if let Some((rows, left, right)) = rows {
-                if let Some(words) = unequal_lengths(&left, &right) {
-                    <p class="unequal-lengths"><strong>{ words }</strong></p>
+            if let Some((left, right)) = &props.outcomes.0 {
+                if let Some(warning) = unequal_lengths(left, right) {
+                    <p class="unequal-lengths"><strong>{ warning }</strong></p>
                 }
-                { tables(props, &rows, &left.fingerprint, &right.fingerprint) }
+                { tables(props, &outcome_rows(left, right), &left.fingerprint, &right.fingerprint) }
             } else {
                 <p>{ tr!("Running both to their ends…") }</p>
             }
@@ -98,20 +89,21 @@ pub fn Results(props: &Props) -> Html {
     }
 }
 
+/// The rows that differ, and folded away the equal ones. `left` and `right` are the runs' fingerprints.
 fn tables(props: &Props, rows: &[OutcomeRow], left: &str, right: &str) -> Html {
-    let (other, same): (Vec<&OutcomeRow>, Vec<&OutcomeRow>) =
+    let (different, same): (Vec<&OutcomeRow>, Vec<&OutcomeRow>) =
         rows.iter().partition(|row| row.differs());
-    let sides = (&props.left, &props.right);
+    let names = (&props.left, &props.right);
     html! {
         <>
-            if other.is_empty() {
+            if different.is_empty() {
                 <p>{ tr!("All results are the same.") }</p>
             } else {
-                { table("different", sides, &other) }
+                { table("different", names, &different) }
             }
             <details>
                 <summary>{ tr!("What is the same in both, and the fingerprints") }</summary>
-                { table("same", sides, &same) }
+                { table("same", names, &same) }
                 <dl class="fingerprints">
                     <dt>{ tr!(context: "the first of two runs", "First") }</dt><dd data-fingerprint="left">{ left }</dd>
                     <dt>{ tr!(context: "the second of two runs", "Second") }</dt><dd data-fingerprint="right">{ right }</dd>

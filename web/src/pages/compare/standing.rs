@@ -1,4 +1,4 @@
-//! Above each stage: whether its run keeps the promise, and the run's own clock.
+//! The header above each of two compared runs: whether the run keeps the promise (consistency guarantee), and its clock.
 
 use narration::compare::verdicts;
 use narration::quantity::clock;
@@ -14,25 +14,20 @@ pub struct Props {
     /// The context with the first run. Its player has both.
     pub app: AppContext,
     /// The context with the second run.
-    pub other: AppContext,
+    pub second: AppContext,
     /// 0 for the first run, and 1 for the second.
     pub side: usize,
 }
 
-/// The lamp and the clock of one run.
 #[component]
-pub fn Standing(props: &Props) -> Html {
+pub fn RunHeader(props: &Props) -> Html {
     let app = use_ticks(&props.app, RenderGroup::Player);
     let (promise, state, unsure, now) = app.with(|first, _| {
-        props.other.with(|second, _| {
+        props.second.with(|second, _| {
             let run = [first, second][props.side];
             let (promise, state) = verdicts(first, second)[props.side];
-            (
-                promise,
-                state,
-                is_unsure(run.scenario(), promise, state),
-                run.now(),
-            )
+            let unsure = is_unsure(run.scenario(), promise, state);
+            (promise, state, unsure, run.now())
         })
     });
     let (class, sign, word) = match state {

@@ -1,4 +1,4 @@
-//! The operations of a proof, as bars over time.
+//! Draws the operations that prove a verdict on a history, as bars over time.
 
 use app_logic::history_report::{Drawing, ROW_HEIGHT, row_shapes};
 use yew::prelude::*;

@@ -1,4 +1,5 @@
-//! What is in the box of the page, and the worker that judges it.
+//! The state of the page "Judge a history", which checks a log of client operations against consistency models in a worker.
+//! The history is typed into a text box, or comes from a file, a link or the open run. Typed text is saved as a draft.
 
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -24,58 +25,55 @@ use crate::workers::worker::{self, Worker};
 const FAILED: &str =
     "The judge stopped before it reached a verdict. Check your connection, then judge it again.";
 
-/// A history, and where it comes from: the name of a file, or a sentence about the run. That is empty if the history is in
-/// the box already.
-type Given = (String, Uint8Array);
+/// A history's source and its bytes. The source is a file name or a sentence about the run, and empty for the text box.
+type HistoryInput = (String, Uint8Array);
 
 /// Judges histories. All clones share one worker. The page passes on the bytes of a history without reading them, because
 /// it may be long.
 #[derive(Clone)]
 pub struct Judging {
     app: AppContext,
-    /// The box with the text.
-    pub area: NodeRef,
-    /// The last result, with what is said of the history. It stays until there is a new one, so that the page does not jump.
+    pub text_box: NodeRef,
+    /// The last result, with the history's source. It stays until there is a new one, so that the page does not jump.
     pub outcome: UseStateHandle<Option<Result<(Judged, String), FileError>>>,
-    /// Whether the worker is at it.
     pub is_judging: UseStateHandle<bool>,
     /// Whether the history in the box has changed since that result.
     pub is_outdated: UseStateHandle<bool>,
-    /// Whether the store has one primary.
+    /// Whether the user says that the history's database has a single primary.
     has_one_primary: Rc<RefCell<bool>>,
     /// The bytes of what was judged, if it is too long for the box.
-    pub long: UseStateHandle<Option<JsValue>>,
-    /// Whether another text has taken the place of one that the visitor has typed.
+    pub long_history: UseStateHandle<Option<JsValue>>,
+    /// Whether another text has replaced the user's draft, which can be restored.
     pub is_replaced: UseStateHandle<bool>,
-    /// Whether the browser has refused to keep the text in the box.
+    /// Whether the browser has refused to store the draft.
     pub is_unsaved: UseStateHandle<bool>,
-    /// Whether there is a verdict that the page has not shown yet.
-    is_new: Rc<RefCell<bool>>,
-    /// Whether the page goes to the next verdict.
-    shows_verdict: Rc<RefCell<bool>>,
+    /// Whether the page jumps to the verdict after the next render.
+    should_jump: Rc<RefCell<bool>>,
+    /// Whether the page will jump to the verdict that is being computed.
+    jumps_to_verdict: Rc<RefCell<bool>>,
     /// If the worker is dropped, it stops.
     worker: Rc<RefCell<Option<Worker>>>,
-    /// What it judges now. It is not in the box yet.
-    at_hand: Rc<RefCell<Option<Given>>>,
+    /// The history that the worker is judging. It is not in the box yet.
+    pending: Rc<RefCell<Option<HistoryInput>>>,
 }
 
-/// A judge with the visitor's own text in the box.
+/// Creates the page's state, restores the user's draft, and judges any history in the URL.
 #[hook]
 pub fn use_judging(app: &AppContext) -> Judging {
     let judging = Judging {
         app: app.clone(),
-        area: use_node_ref(),
+        text_box: use_node_ref(),
         outcome: use_state(|| None),
         is_judging: use_state_eq(|| false),
         is_outdated: use_state_eq(|| false),
         has_one_primary: use_mut_ref(|| false),
-        long: use_state_eq(|| None),
+        long_history: use_state_eq(|| None),
         is_replaced: use_state_eq(|| false),
         is_unsaved: use_state_eq(|| false),
-        is_new: use_mut_ref(|| false),
-        shows_verdict: use_mut_ref(|| true),
+        should_jump: use_mut_ref(|| false),
+        jumps_to_verdict: use_mut_ref(|| true),
         worker: use_mut_ref(|| None),
-        at_hand: use_mut_ref(|| None),
+        pending: use_mut_ref(|| None),
     };
     use_effect_with((), {
         let judging = judging.clone();
@@ -83,7 +81,7 @@ pub fn use_judging(app: &AppContext) -> Judging {
             if HISTORY_DRAFT.current_text().is_none() {
                 HISTORY_DRAFT.restore_previous_text();
             }
-            judging.show_own();
+            judging.show_draft();
             judging.judge_link();
         }
     });
@@ -91,9 +89,9 @@ pub fn use_judging(app: &AppContext) -> Judging {
         let judging = judging.clone();
         move |_| judging.judge_link()
     });
-    let is_new = Rc::clone(&judging.is_new);
+    let should_jump = Rc::clone(&judging.should_jump);
     use_effect(move || {
-        if is_new.take() {
+        if should_jump.take() {
             platform::go_to("verdict");
         }
     });
@@ -101,81 +99,76 @@ pub fn use_judging(app: &AppContext) -> Judging {
 }
 
 impl Judging {
-    /// A function for an event.
-    pub fn does<E>(&self, act: impl Fn(&Judging) + 'static) -> Callback<E> {
+    /// Wraps a method as an event handler.
+    pub fn callback<E>(&self, method: impl Fn(&Judging) + 'static) -> Callback<E> {
         let judging = self.clone();
-        Callback::from(move |_| act(&judging))
+        Callback::from(move |_| method(&judging))
     }
 
-    /// Shows the visitor's own text.
-    fn show_own(&self) {
-        platform::set_value(
-            &self.area,
-            &HISTORY_DRAFT.current_text().unwrap_or_default(),
-        );
-        self.follow_draft();
+    fn show_draft(&self) {
+        let draft = HISTORY_DRAFT.current_text().unwrap_or_default();
+        platform::set_value(&self.text_box, &draft);
+        self.sync_draft_flags();
     }
 
     /// Brings back the text that another one has replaced.
-    pub fn turn(&self) {
-        self.forget();
+    pub fn restore_draft(&self) {
+        self.invalidate();
         HISTORY_DRAFT.restore_previous_text();
-        self.show_own();
+        self.show_draft();
     }
 
-    /// Keeps what the visitor types.
-    pub fn keep_typed(&self) {
-        self.forget();
-        HISTORY_DRAFT.save(&platform::value_of(&self.area));
-        self.follow_draft();
+    pub fn save_draft(&self) {
+        self.invalidate();
+        HISTORY_DRAFT.save(&platform::value_of(&self.text_box));
+        self.sync_draft_flags();
     }
 
-    fn follow_draft(&self) {
+    fn sync_draft_flags(&self) {
         self.is_replaced.set(HISTORY_DRAFT.has_previous_text());
         self.is_unsaved.set(HISTORY_DRAFT.is_unsaved());
     }
 
-    /// When the visitor changes the text, the verdict on the old text is no longer needed.
-    fn forget(&self) {
+    /// Stops the worker, and marks the verdict as outdated. Call this when the text changes.
+    fn invalidate(&self) {
         self.worker.take();
-        self.at_hand.take();
+        self.pending.take();
         self.is_judging.set(false);
         self.is_outdated.set(true);
-        self.long.set(None);
-        leave_link();
+        self.long_history.set(None);
+        remove_history_from_url();
     }
 
-    /// Whether the store has one primary.
     pub fn has_one_primary(&self) -> bool {
         *self.has_one_primary.borrow()
     }
 
-    /// Says so, or takes it back. A history that has a verdict gets a new one, and the visitor stays where they are.
+    /// Changes that option. A history that has a verdict is judged again, without jumping to the new verdict.
     pub fn set_one_primary(&self, has_one_primary: bool) {
         self.has_one_primary.replace(has_one_primary);
         if *self.is_judging || matches!(*self.outcome, Some(Ok(_))) && !*self.is_outdated {
             self.judge_box();
-            self.shows_verdict.replace(false);
+            self.jumps_to_verdict.replace(false);
         }
     }
 
     /// The history in the box, unless it is too long for a link.
     pub fn linked(&self) -> Option<LinkedHistory> {
-        let text = platform::value_of(&self.area);
-        (self.long.is_none() && !drafts::is_long(&text)).then(|| LinkedHistory {
+        let text = platform::value_of(&self.text_box);
+        (self.long_history.is_none() && !drafts::is_long(&text)).then(|| LinkedHistory {
             text,
             has_one_primary: self.has_one_primary(),
         })
     }
 
-    /// Judges what is in the box, or what the worker is at, from the start.
+    /// Judges what is in the box, or restarts the judgement that is in progress.
     pub fn judge_box(&self) {
-        let given = self.at_hand.take().unwrap_or_else(|| {
-            let long = (*self.long).clone().map(JsCast::unchecked_into);
-            let typed = || bytes_of(&platform::value_of(&self.area));
-            (String::new(), long.unwrap_or_else(typed))
+        let (source, bytes) = self.pending.take().unwrap_or_else(|| {
+            let long_history = (*self.long_history).clone().map(JsCast::unchecked_into);
+            let typed = || bytes_of(&platform::value_of(&self.text_box));
+            (String::new(), long_history.unwrap_or_else(typed))
         });
-        self.judge((given.0, Ok(given.1)));
+        self.judge((source, Ok(bytes)));
     }
 
     /// Judges the history of the page's URL, if that has one.
@@ -193,65 +186,71 @@ impl Judging {
         }
     }
 
-    /// Judges the visitor's file. It becomes their text, which a reload brings back.
+    /// Judges the user's file. It becomes their text, which a reload brings back.
     pub fn judge_file(&self, file: (String, Result<Uint8Array, String>)) {
-        if let Some(text) = file.1.as_ref().ok().and_then(shown) {
-            self.forget();
+        if let Some(text) = file.1.as_ref().ok().and_then(text_for_box) {
+            self.invalidate();
             if HISTORY_DRAFT.current_text().as_ref() != Some(&text) {
                 HISTORY_DRAFT.set_aside();
             }
             HISTORY_DRAFT.save(&text);
-            self.show_own();
+            self.show_draft();
         }
         self.judge(file);
     }
 
     /// Judges a history, or says why it can't be read.
-    pub fn judge(&self, (said, file): (String, Result<Uint8Array, String>)) {
-        let given = file.clone().ok().map(|file| (said.clone(), file));
-        self.at_hand.replace(given.clone());
+    pub fn judge(&self, (source, file): (String, Result<Uint8Array, String>)) {
+        let input = file.clone().ok().map(|file| (source.clone(), file));
+        self.pending.replace(input.clone());
         let judging = self.clone();
-        let done = Callback::from(move |judged: Option<Result<Judged, String>>| {
+        let on_done = Callback::from(move |judged: Option<Result<Judged, String>>| {
             judging.worker.take();
-            judging.at_hand.take();
+            judging.pending.take();
             judging.is_judging.set(false);
             match judged {
-                Some(judged) => judging.tell(judged, said.clone(), given.as_ref()),
+                Some(judged) => judging.show_result(judged, source.clone(), input.as_ref()),
                 None => judging.app.show_error(FAILED.to_owned()),
             }
         });
         self.worker.take();
         self.is_judging.set(true);
-        self.shows_verdict.replace(true);
-        let hired = match file {
-            Ok(file) => start(file, self.has_one_primary(), done),
+        self.jumps_to_verdict.replace(true);
+        let worker = match file {
+            Ok(file) => spawn_judge(file, self.has_one_primary(), on_done),
             Err(why) => {
-                done.emit(Some(Err(why)));
+                on_done.emit(Some(Err(why)));
                 None
             }
         };
-        self.worker.replace(hired);
+        self.worker.replace(worker);
     }
 
-    /// Shows a result, and what was judged.
-    fn tell(&self, judged: Result<Judged, String>, name: String, given: Option<&Given>) {
-        let shown = given.and_then(|(_, file)| shown(file));
+    /// Shows a result, and puts the judged history into the box.
+    fn show_result(
+        &self,
+        judged: Result<Judged, String>,
+        name: String,
+        input: Option<&HistoryInput>,
+    ) {
+        let text = input.and_then(|(_, file)| text_for_box(file));
         // A refused text is there to be corrected, unless it is too long for that.
-        let is_in_box = judged.is_ok() || shown.is_some();
-        if is_in_box && shown.as_ref() != Some(&platform::value_of(&self.area)) {
-            platform::set_value(&self.area, shown.as_deref().unwrap_or_default());
-            let long = given.filter(|_| shown.is_none());
-            self.long.set(long.map(|(_, file)| file.clone().into()));
+        let is_in_box = judged.is_ok() || text.is_some();
+        if is_in_box && text.as_ref() != Some(&platform::value_of(&self.text_box)) {
+            platform::set_value(&self.text_box, text.as_deref().unwrap_or_default());
+            let long_history = if text.is_none() { input } else { None };
+            self.long_history
+                .set(long_history.map(|(_, file)| file.clone().into()));
             HISTORY_DRAFT.set_aside();
-            self.follow_draft();
+            self.sync_draft_flags();
         }
         let linked = LinkedHistory::read(&platform::fragment()).ok().flatten();
-        if is_in_box && linked.map(|linked| linked.text) != shown {
-            leave_link();
+        if is_in_box && linked.map(|linked| linked.text) != text {
+            remove_history_from_url();
         }
         self.is_outdated.set(false);
-        self.is_new
-            .replace(judged.is_ok() && *self.shows_verdict.borrow());
+        self.should_jump
+            .replace(judged.is_ok() && *self.jumps_to_verdict.borrow());
         self.outcome.set(Some(match judged {
             Ok(judged) => Ok((judged, name)),
             Err(why) if name.is_empty() => Err(FileError::Text(why)),
@@ -264,32 +263,31 @@ impl Judging {
     pub fn judge_run(&self) {
         self.is_judging.set(true);
         let judging = self.clone();
-        let done = Callback::from(move |written: Option<Given>| match written {
-            Some((said, file)) => judging.judge((said, Ok(file))),
+        let on_done = Callback::from(move |exported: Option<HistoryInput>| match exported {
+            Some((source, file)) => judging.judge((source, Ok(file))),
             None => {
                 judging.is_judging.set(false);
                 judging.app.show_error(FAILED.to_owned());
             }
         });
-        self.worker.replace(of_the_run(&self.app, done));
+        self.worker.replace(export_run_history(&self.app, on_done));
     }
 }
 
-/// Removes a history from the page's URL. Otherwise a reload would put it in the place of the visitor's own.
-fn leave_link() {
+/// Removes a history from the page's URL. Otherwise a reload would replace the user's draft with it.
+fn remove_history_from_url() {
     let url = platform::fragment();
     if url.page() == Some(Page::History) {
         platform::replace_fragment(&url.moved_to(Page::History.name()));
     }
 }
 
-/// The bytes of a text.
 pub fn bytes_of(text: &str) -> Uint8Array {
     text.as_bytes().into()
 }
 
 /// The text of a history; `None` if it is too long for the box.
-fn shown(file: &Uint8Array) -> Option<String> {
+fn text_for_box(file: &Uint8Array) -> Option<String> {
     let is_short = file.length() as usize <= drafts::SHOWN_BYTES;
     let text = is_short
         .then(|| text_in(&file.to_vec(), SAVE_AS_CSV).ok())
@@ -299,34 +297,34 @@ fn shown(file: &Uint8Array) -> Option<String> {
 
 /// Lets a worker judge a history, so that the page stays responsive. If there can be no worker, the page judges the
 /// history itself.
-fn start(
+fn spawn_judge(
     file: Uint8Array,
     has_one_primary: bool,
-    done: Callback<Option<Result<Judged, String>>>,
+    on_done: Callback<Option<Result<Judged, String>>>,
 ) -> Option<Worker> {
     let request = JudgeHistory {
         file,
         has_one_primary,
     };
-    let worker = Worker::spawn::<JudgeHistory>(done.clone());
+    let worker = Worker::spawn::<JudgeHistory>(on_done.clone());
     let worker = worker.filter(|worker| worker.send(&request).is_ok());
     if worker.is_none() {
-        done.emit(in_english(|| request.answer()).ok());
+        on_done.emit(in_english(|| request.answer()).ok());
     }
     worker
 }
 
 /// Has a worker write the history of the whole run. `done` gets a remark about it and the history, or `None` if something
 /// went wrong.
-fn of_the_run(app: &AppContext, done: Callback<Option<(String, Uint8Array)>>) -> Option<Worker> {
+fn export_run_history(app: &AppContext, on_done: Callback<Option<HistoryInput>>) -> Option<Worker> {
     let title = app.store().scenario.title.clone();
-    let heard = Callback::from(move |written| {
-        let Some(ExportedRun { gaps, file }) = written else {
-            return done.emit(None);
+    let on_exported = Callback::from(move |exported| {
+        let Some(ExportedRun { gaps, file }) = exported else {
+            return on_done.emit(None);
         };
-        let said = format!("{title}, to its end. {gaps}");
-        let done = done.clone();
-        platform::read_bytes(&file, move |bytes| done.emit(Some((said, bytes))));
+        let source = format!("{title}, to its end. {gaps}");
+        let on_done = on_done.clone();
+        platform::read_bytes(&file, move |bytes| on_done.emit(Some((source, bytes))));
     });
-    worker::write_run(&app.store(), Format::History, heard)
+    worker::write_run(&app.store(), Format::History, on_exported)
 }

@@ -1,4 +1,5 @@
-//! The page that judges a history: one that the visitor brings, or the history of the run.
+//! The page "Judge a history". It checks a history (a log of client operations) against consistency models, and shows the verdicts.
+//! The history is the user's own, or that of the open run. `judging` has the page's state.
 
 mod bars;
 mod judging;
@@ -26,45 +27,43 @@ const EXAMPLE: &str = r#"{"initial":{"price":10}}
 {"session":"Carol","op":"read","key":"price","value":10,"invoke":50,"return":70}
 "#;
 
-/// The box shows this instead of a longer text.
-const LONG: &str = "This history is too long to show here. “Judge it” judges all of it.";
+const TOO_LONG_PLACEHOLDER: &str =
+    "This history is too long to show here. “Judge it” judges all of it.";
 
-/// A history and its verdicts. The run of the context can be judged, too.
 #[component]
 pub fn HistoryPage(props: &AppProps) -> Html {
     let judging = use_judging(&props.app);
-    let oninput = judging.does::<InputEvent>(Judging::keep_typed);
+    let oninput = judging.callback::<InputEvent>(Judging::save_draft);
     let onprimary = {
         let judging = judging.clone();
         Callback::from(move |event: Event| {
             judging.set_one_primary(event.target_unchecked_into::<HtmlInputElement>().checked());
         })
     };
-    let onexample =
-        judging.does::<MouseEvent>(|it| it.judge((String::new(), Ok(bytes_of(EXAMPLE)))));
-    let opened = {
+    let onexample = judging
+        .callback::<MouseEvent>(|judging| judging.judge((String::new(), Ok(bytes_of(EXAMPLE)))));
+    let open_file = {
         let judging = judging.clone();
         Callback::from(move |file| judging.judge_file(file))
     };
-    use_dropped_file(FILE_BYTES_MAX, opened.clone());
+    use_dropped_file(FILE_BYTES_MAX, open_file.clone());
     let onfile =
-        Callback::from(move |event: Event| read_chosen(&event, FILE_BYTES_MAX, opened.clone()));
+        Callback::from(move |event: Event| read_chosen(&event, FILE_BYTES_MAX, open_file.clone()));
     use_shareable({
         let judging = judging.clone();
         move || Shareable::History(judging.linked())
     });
-    let is_old = *judging.is_outdated || *judging.is_judging;
-    let (judged, refused, said) = match &*judging.outcome {
-        Some(Ok((judged, _))) if is_old => (Some(judged), None, ""),
-        Some(Ok((judged, said))) => (Some(judged), None, said.as_str()),
+    let is_outdated = *judging.is_outdated || *judging.is_judging;
+    let (judged, error) = match &*judging.outcome {
+        Some(Ok((judged, _))) => (Some(judged), None),
         // Beside “Judging…”, an old error would seem to be about the new text.
-        Some(Err(why)) => (None, (!is_old).then_some(why), ""),
-        None => (None, None, ""),
+        Some(Err(why)) if !is_outdated => (None, Some(why)),
+        _ => (None, None),
     };
-    let said = if *judging.is_judging {
-        "Judging…"
-    } else {
-        said
+    let status = match &*judging.outcome {
+        _ if *judging.is_judging => "Judging…",
+        Some(Ok((_, source))) if !is_outdated => source,
+        _ => "",
     };
     html! {
         <main class={classes!("history", judged.map(|_| "judged"))} id="history" tabindex="-1" lang="en">
@@ -72,7 +71,7 @@ pub fn HistoryPage(props: &AppProps) -> Html {
                 <h2>{ heading(Page::History) }</h2>
                 { in_english(way_back) }
             </div>
-            if let Some(judged) = judged { { verdicts(judged, is_old) } }
+            if let Some(judged) = judged { { verdicts(judged, is_outdated) } }
             <div class="given" id="given" tabindex="-1">
                 if judged.is_none() {
                     <p class="intro">
@@ -82,17 +81,17 @@ pub fn HistoryPage(props: &AppProps) -> Html {
                 <label for="history-text">{ "The history" }</label>
                 <textarea
                     id="history-text"
-                    ref={&judging.area}
+                    ref={&judging.text_box}
                     rows="10"
                     spellcheck="false"
                     autocomplete="off"
-                    placeholder={if judging.long.is_some() { LONG } else { EXAMPLE }}
+                    placeholder={if judging.long_history.is_some() { TOO_LONG_PLACEHOLDER } else { EXAMPLE }}
                     {oninput}
-                    aria-invalid={refused.is_some_and(FileError::is_text).then_some("true")}
-                    aria-describedby={refused.is_some().then_some("history-refused")}
+                    aria-invalid={error.is_some_and(FileError::is_text).then_some("true")}
+                    aria-describedby={error.is_some().then_some("history-refused")}
                 />
                 if *judging.is_unsaved { <p class="refused" role="alert">{ TEXT_NOT_SAVED }</p> }
-                if let Some(why) = refused { <p class="refused" id="history-refused" role="alert">{ why.words() }</p> }
+                if let Some(why) = error { <p class="refused" id="history-refused" role="alert">{ why.words() }</p> }
                 <div class="row">
                     <label class="flip">
                         <input type="checkbox" checked={judging.has_one_primary()} onchange={onprimary}/>
@@ -100,15 +99,15 @@ pub fn HistoryPage(props: &AppProps) -> Html {
                     </label>
                 </div>
                 <div class="row">
-                    <button type="button" class="primary" onclick={judging.does(Judging::judge_box)}>{ "Judge it" }</button>
+                    <button type="button" class="primary" onclick={judging.callback(Judging::judge_box)}>{ "Judge it" }</button>
                     <label class="file">
                         { "Open a file…" }
                         <input type="file" accept=".jsonl,.ndjson,.json,.edn,.csv,.tsv,.txt,.md,.log,application/json,text/csv,text/plain" onchange={onfile}/>
                     </label>
-                    <button type="button" onclick={judging.does(Judging::judge_run)}>{ "This run’s history" }</button>
+                    <button type="button" onclick={judging.callback(Judging::judge_run)}>{ "This run’s history" }</button>
                     <button type="button" onclick={onexample}>{ "An example" }</button>
-                    if *judging.is_replaced { <button type="button" onclick={judging.does(Judging::turn)}>{ "Show my text again" }</button> }
-                    <span class="note" role="status">{ said }</span>
+                    if *judging.is_replaced { <button type="button" onclick={judging.callback(Judging::restore_draft)}>{ "Show my text again" }</button> }
+                    <span class="note" role="status">{ status }</span>
                 </div>
                 { examples() }
                 { format_help() }
@@ -157,14 +156,14 @@ fn format_help() -> Html {
     }
 }
 
-/// The verdict with the proof of the first broken promise, or else the first order, and then all promises. If `is_old`, the history has
-/// changed since. Then the verdict is hidden, but keeps its room, so that the box does not jump under the visitor's hands.
-fn verdicts(judged: &Judged, is_old: bool) -> Html {
+/// The verdict with the proof of the first broken promise, or else the first order, and then all promises.
+/// An outdated verdict is hidden, but keeps its space, so that the text box does not jump while the user types.
+fn verdicts(judged: &Judged, is_outdated: bool) -> Html {
     let broken = judged.rows.iter().find(|row| row.proof.is_some());
     let first = broken.or_else(|| judged.rows.iter().find(|row| row.order.is_some()));
     html! {
-        <section id="verdict" tabindex="-1" aria-labelledby="verdict-title" aria-busy={is_old.then_some("true")}>
-            if is_old { <p class="outdated">{ "No verdict on this history yet." }</p> }
+        <section id="verdict" tabindex="-1" aria-labelledby="verdict-title" aria-busy={is_outdated.then_some("true")}>
+            if is_outdated { <p class="outdated">{ "No verdict on this history yet." }</p> }
             <div class={classes!("overall", broken.map(|_| "no"))}>
                 <h3 id="verdict-title">
                     if let Some(row) = broken { <span aria-hidden="true">{ &row.mark }{ " " }</span> }
@@ -174,19 +173,21 @@ fn verdicts(judged: &Judged, is_old: bool) -> Html {
                 <p class={if judged.is_doubted { "of doubted" } else { "of" }} role="status">{ &judged.said }</p>
                 <button type="button" class="to-given" onclick={|_| platform::go_to("given")}>{ "Change the history" }</button>
             </div>
-            <ul class="verdicts">{ for judged.rows.iter().map(|it| row(it, first != Some(it))) }</ul>
+            <ul class="verdicts">{ for judged.rows.iter().map(|row| verdict_row(row, first != Some(row))) }</ul>
         </section>
     }
 }
 
-fn row(row: &VerdictRow, with_proof: bool) -> Html {
+fn verdict_row(row: &VerdictRow, with_proof: bool) -> Html {
+    let proofs = with_proof.then(|| row.proof.iter().chain(&row.order));
+    let proofs = proofs.into_iter().flatten();
     html! {
         <li key={row.title.clone()} class={row.verdict.clone()} data-verdict={row.verdict.clone()}>
             <span class="sign" aria-hidden="true">{ &row.mark }</span>
             <span class="title">{ &row.title }</span>
             <span class="state">{ &row.state }</span>
             <span class="ask">{ &row.meaning }</span>
-            { for row.proof.iter().chain(&row.order).filter(|_| with_proof).map(proof) }
+            { for proofs.map(proof) }
             for note in &row.notes { <span class="ask">{ note }</span> }
         </li>
     }

@@ -1,4 +1,4 @@
-//! For teachers: a variant for each student, as a sheet or for Moodle.
+//! The teachers' form on the page "Practice". It generates a variant of a quiz for each student, as printable sheets or for Moodle.
 
 use std::time::Duration;
 
@@ -21,19 +21,19 @@ use crate::components::widgets::copy_field::CopyField;
 use crate::components::widgets::text_file::read_chosen;
 use crate::platform::{self, files};
 
-/// The page makes variants for this long before it lets the browser draw.
-const BUSY_MS: f64 = 40.0;
+/// The page generates variants for this long before it yields to the browser.
+const YIELD_AFTER_MS: f64 = 40.0;
 /// The seed that the form proposes is below this. Students can't guess it, and a teacher can note it.
-const SEEDS: f64 = 1e12;
+const SEED_LIMIT: f64 = 1e12;
 
-/// What makes the text of a file.
+/// Returns the text of a file.
 type Writer = fn(&ClassPlan, &[Variant]) -> String;
 
-/// The end of a file's name, and its writer.
+/// The suffix of a file's name, and its writer.
 type ClassFile = (&'static str, Writer);
 
-/// Each button, and its files. Sheets never come without their key, since the page forgets the seed and the names. The key is
-/// first, because a browser may hold back a second download.
+/// Each button, and its files. Sheets never come without their answer key, since the page forgets the seed and the names. The key
+/// is first, because a browser may hold back a second download.
 const FILES: [(&str, &[ClassFile]); 2] = [
     (
         msg!("Save the sheets and the key"),
@@ -45,6 +45,7 @@ const FILES: [(&str, &[ClassFile]); 2] = [
     (msg!("Save for Moodle"), &[(".xml", moodle)]),
 ];
 
+/// The form's input elements.
 #[derive(Clone, Default)]
 struct Fields {
     names: NodeRef,
@@ -60,16 +61,14 @@ impl Fields {
     fn read(&self) -> Result<(ClassPlan, Roster, Vec<String>), String> {
         let names = platform::value_of(&self.names);
         let class = if names.trim().is_empty() {
-            Roster::numbered(number(&self.count, tr!("Variants"), STUDENTS_MAX as u64)? as usize)
+            let count = read_number(&self.count, tr!("Variants"), STUDENTS_MAX as u64)?;
+            Roster::numbered(count as usize)
         } else {
-            roster(names.as_bytes())?
+            parse_roster(names.as_bytes())?
         };
-        let mut doubts = warnings(&class);
-        let is_on = |field: &NodeRef| {
-            field
-                .cast()
-                .is_some_and(|it: HtmlInputElement| it.checked())
-        };
+        let mut warnings = roster_warnings(&class);
+        let checkbox = |field: &NodeRef| field.cast::<HtmlInputElement>();
+        let is_on = |field| checkbox(field).is_some_and(|input| input.checked());
         let kinds = QuestionKind::ALL.into_iter().zip(&self.kinds);
         let seed = platform::value_of(&self.seed).trim().parse::<ClassSeed>();
         let plan = ClassPlan {
@@ -78,117 +77,107 @@ impl Fields {
             kinds: kinds
                 .filter_map(|(kind, field)| is_on(field).then_some(kind))
                 .collect(),
-            each: number(&self.each, tr!("Questions of each kind"), EACH_MAX as u64)? as usize,
+            each: read_number(&self.each, tr!("Questions of each kind"), EACH_MAX as u64)? as usize,
             seed: seed.map_err(|allowed| tr!("“{label}” needs {allowed}", label = tr!("Seed")))?,
         };
         plan.check(class.students.len())?;
-        doubts.extend(plan.doubt().map(|doubt| warning(&doubt)));
-        Ok((plan, class, doubts))
+        warnings.extend(plan.doubt().map(|doubt| warning(&doubt)));
+        Ok((plan, class, warnings))
     }
 }
 
 /// Reads a list of names. Its errors are English in every language.
-fn roster(file: &[u8]) -> Result<Roster, String> {
+fn parse_roster(file: &[u8]) -> Result<Roster, String> {
     Roster::read(file).map_err(|why| untranslated(&why).to_owned())
 }
 
-fn number(field: &NodeRef, label: &str, most: u64) -> Result<u64, String> {
+fn read_number(field: &NodeRef, label: &str, most: u64) -> Result<u64, String> {
     let number = platform::value_of(field).trim().parse().ok();
     let number = number.filter(|number| (1..=most).contains(number));
     number.ok_or_else(|| tr!("“{label}” needs a whole number from 1 to {most}"))
 }
 
-/// What happened last, or why it was refused.
+/// Sets the form's status message, or its error.
 type StatusSetter = UseStateSetter<Result<String, String>>;
 
-/// Saves files, and returns what to say about them.
+/// Generates and downloads the files. Returns the status message.
 async fn save(
     fields: &Fields,
-    wanted: &[ClassFile],
-    told: &StatusSetter,
+    class_files: &[ClassFile],
+    status: &StatusSetter,
 ) -> Result<String, String> {
-    let (
-        plan,
-        Roster {
-            students, emails, ..
-        },
-        doubts,
-    ) = fields.read()?;
+    let (plan, roster, warnings) = fields.read()?;
+    let (students, emails) = (roster.students, roster.emails);
     let (mut variants, mut since_ms) = (Vec::new(), platform::now_ms());
-    for place in 0..students.len() {
-        let variant = in_english(|| plan.variant(&students, place));
-        variants.push(variant.with_email(emails.get(&place)));
-        if platform::now_ms() - since_ms > BUSY_MS {
-            told.set(Ok(tr!(
-                "Making variant {number} of {all}…",
-                number = place + 1,
-                all = students.len()
-            )));
+    for index in 0..students.len() {
+        let variant = in_english(|| plan.variant(&students, index));
+        variants.push(variant.with_email(emails.get(&index)));
+        if platform::now_ms() - since_ms > YIELD_AFTER_MS {
+            let (number, all) = (index + 1, students.len());
+            status.set(Ok(tr!("Making variant {number} of {all}…")));
             sleep(Duration::ZERO).await;
             since_ms = platform::now_ms();
         }
     }
     let mut names = Vec::new();
-    for (ending, write) in wanted {
-        let name = file_name(&plan.title) + ending;
+    for (suffix, write) in class_files {
+        let name = file_name(&plan.title) + suffix;
         let content = in_english(|| write(&plan, &variants));
         let saved = files::file_of(&content).and_then(|file| files::offer(&file, &name));
         saved.map_err(|_| tr!("this browser can’t save files here"))?;
         names.push(tr!("Saved as {name}."));
     }
-    Ok(said(&sentences(&names), students.len(), &doubts))
+    let summary = sentences(&names);
+    Ok(status_message(&summary, students.len(), &warnings))
 }
 
 fn warning(doubt: &str) -> String {
     tr!("Warning: {doubt}.")
 }
 
-fn warnings(names: &Roster) -> Vec<String> {
-    Vec::from_iter(names.doubts.iter().map(|it| warning(untranslated(it))))
+fn roster_warnings(roster: &Roster) -> Vec<String> {
+    let doubts = roster.doubts.iter();
+    Vec::from_iter(doubts.map(|doubt| warning(untranslated(doubt))))
 }
 
-/// Each warning has a line of its own.
-fn said(what: &str, students: usize, warnings: &[String]) -> String {
+/// A status message: what was done, the number of students, and a line for each warning.
+fn status_message(summary: &str, students: usize, warnings: &[String]) -> String {
     let lines = warnings.iter().map(|warning| format!("\n{warning}"));
-    sentences(&[what, &tr!("Students: {students}.")]) + &String::from_iter(lines)
+    sentences(&[summary, &tr!("Students: {students}.")]) + &String::from_iter(lines)
 }
 
 /// Puts the names of a file into their field.
-fn open(
+fn load_names(
     field: &NodeRef,
     (name, bytes): (String, Result<Uint8Array, String>),
 ) -> Result<String, String> {
-    let names = bytes.and_then(|bytes| roster(&bytes.to_vec()));
+    let names = bytes.and_then(|bytes| parse_roster(&bytes.to_vec()));
     let names = names.map_err(|why| {
         let why = reworded(&why, &|why| why.trim_end_matches(['.', '。']).to_owned());
         tr!("“{name}” was not opened: {why}.")
     })?;
     platform::set_value(field, &names.text());
-    Ok(said(
-        &tr!("Opened “{name}”."),
-        names.students.len(),
-        &warnings(&names),
-    ))
+    let (count, warnings) = (names.students.len(), roster_warnings(&names));
+    Ok(status_message(&tr!("Opened “{name}”."), count, &warnings))
 }
 
-/// The properties of the form.
 #[derive(PartialEq, Properties)]
 pub struct Props {
     /// The link for the whole class.
     pub link: AttrValue,
 }
 
-/// The form.
 #[component]
-pub fn ForClass(props: &Props) -> Html {
+pub fn ClassForm(props: &Props) -> Html {
     let fields = use_memo((), |()| Fields::default());
-    let told = use_state(|| Ok(String::new()));
+    let status = use_state(|| Ok(String::new()));
     let is_busy = use_mut_ref(|| false);
-    // Yew would put a `value` back each time it draws.
+    // The defaults are set here, because Yew would restore a `value` attribute on each render.
     use_effect_with((), {
         let fields = fields.clone();
         move |()| {
-            let (version, number) = (QuestionVersion::NEWEST, (Math::random() * SEEDS) as u64);
+            let version = QuestionVersion::NEWEST;
+            let number = (Math::random() * SEED_LIMIT) as u64;
             let seed = ClassSeed { version, number }.to_string();
             for (field, value) in [
                 (&fields.count, "30"),
@@ -206,23 +195,23 @@ pub fn ForClass(props: &Props) -> Html {
         }
     });
     let onfile = {
-        let (field, told) = (fields.names.clone(), told.setter());
-        let opened = Callback::from(move |file| told.set(open(&field, file)));
+        let (field, status) = (fields.names.clone(), status.setter());
+        let opened = Callback::from(move |file| status.set(load_names(&field, file)));
         Callback::from(move |event: Event| read_chosen(&event, NAMES_BYTES_MAX, opened.clone()))
     };
-    let buttons = FILES.map(|(words, wanted)| {
-        let shared = (fields.clone(), told.setter(), is_busy.clone());
+    let buttons = FILES.map(|(label, class_files)| {
+        let shared = (fields.clone(), status.setter(), is_busy.clone());
         let onclick = Callback::from(move |_: MouseEvent| {
-            let (fields, told, is_busy) = shared.clone();
+            let (fields, status, is_busy) = shared.clone();
             if !is_busy.replace(true) {
                 spawn_local(async move {
-                    let saved = save(&fields, wanted, &told).await;
-                    told.set(saved.map_err(|why| tr!("Nothing was saved: {why}.")));
+                    let saved = save(&fields, class_files, &status).await;
+                    status.set(saved.map_err(|why| tr!("Nothing was saved: {why}.")));
                     is_busy.replace(false);
                 });
             }
         });
-        html! { <button type="button" {onclick}>{ tr(words) }</button> }
+        html! { <button type="button" {onclick}>{ tr(label) }</button> }
     });
     let numeric = |label: &str, field: &NodeRef| {
         html! { <label>{ label }<input type="text" inputmode="numeric" ref={field}/></label> }
@@ -250,8 +239,8 @@ pub fn ForClass(props: &Props) -> Html {
                 <label>{ tr!("Seed") }<input type="text" spellcheck="false" autocapitalize="none" ref={&fields.seed}/></label>
             </div>
             <div>{ for buttons }</div>
-            <p role="status">{ told.as_deref().unwrap_or_default() }</p>
-            if let Err(why) = &*told { <p class="refused" role="alert">{ why }</p> }
+            <p role="status">{ status.as_deref().unwrap_or_default() }</p>
+            if let Err(why) = &*status { <p class="refused" role="alert">{ why }</p> }
         </details>
     }
 }

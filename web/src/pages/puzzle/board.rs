@@ -1,4 +1,4 @@
-//! A puzzle's board as SVG.
+//! Renders a puzzle's board as SVG: the cluster, and a *piece* for each move, such as a message that the player can deliver.
 
 use app_logic::puzzles::Pointed;
 use replication::explore::game::Move;
@@ -10,35 +10,31 @@ use yew::prelude::*;
 use crate::components::stage::hit_target;
 use crate::paint::{render_shapes, svg_number};
 
-/// The board after `played` moves. Without `on_move`, it is only a picture.
+/// The board after `played` moves. Without `on_move`, it is only a picture. `hint` is what the current hint points at.
 pub fn view(
     board: &PuzzleBoard,
     played: usize,
-    pointed: Option<Pointed>,
+    hint: Option<Pointed>,
     on_move: Option<&Callback<Move>>,
 ) -> Html {
     let stage = &board.stage;
     let piece = |piece: &Piece| {
-        let (does, is_message) = (piece.does, matches!(piece.does, Move::Deliver(_)));
+        let action = piece.does;
+        let is_message = matches!(action, Move::Deliver(_));
         let class = classes!(
             "piece",
             (!piece.is_free).then_some("blocked"),
-            (pointed == Some(Pointed::Move(does))).then_some("hinted"),
+            (hint == Some(Pointed::Move(action))).then_some("hinted"),
         );
-        let on_move = on_move.filter(|_| piece.is_free);
-        let hit = on_move.map(|it| {
-            hit_target(
-                piece.rect,
-                &piece.aria,
-                None,
-                true,
-                it.reform(move |()| does),
-            )
+        let on_move = if piece.is_free { on_move } else { None };
+        let hit = on_move.map(|on_move| {
+            let on_click = on_move.reform(move |()| action);
+            hit_target(piece.rect, &piece.aria, None, true, on_click)
         });
-        // What the move has sent sets off when the first message has arrived.
+        // The messages that the last move has sent start to glide once the first delivered one has arrived.
         let after = board.passing.len().min(1);
         (is_message || hit.is_some()).then(|| {
-            html! { <g key={format!("{does:?}")} {class}>{ drawn(piece, after) }{ hit }</g> }
+            html! { <g key={format!("{action:?}")} {class}>{ render_piece(piece, after) }{ hit }</g> }
         })
     };
     let passing = board.passing.iter().enumerate();
@@ -54,28 +50,29 @@ pub fn view(
             }
             <g>{ for board.pieces.iter().filter_map(piece) }</g>
             <g>
-                <g key={played} class="piece passing">{ for passing.map(|(place, it)| drawn(it, place)) }</g>
+                <g key={played} class="piece passing">{ for passing.map(|(index, piece)| render_piece(piece, index)) }</g>
             </g>
         </svg>
     }
 }
 
-/// A piece in its place. One that was just sent glides there, `after` so many others.
-fn drawn(piece: &Piece, after: usize) -> Html {
+/// Renders a piece at its position. One that was just sent glides there, after the animations of `after` other pieces.
+fn render_piece(piece: &Piece, after: usize) -> Html {
     let at = piece.rect.centre();
     let (dx, dy) = piece
         .comes_from
         .map_or((0.0, 0.0), |from| (from.x - at.x, from.y - at.y));
     let glides = length(dx, dy) > 1.0;
-    // The style sheet can't know the way. So it moves the piece by 1 along x, in coordinates in which that is the way.
+    // The CSS animation can't know the path, so it always moves by 1 along x. The outer matrix rotates and scales that unit
+    // to (dx, dy), and the inner one undoes this for the piece's shapes.
     let (a, b) = if glides { (dx, dy) } else { (1.0, 0.0) };
-    let (back_a, back_b) = (a / (a * a + b * b), -b / (a * a + b * b));
-    let there = format!("matrix({a} {b} {} {a} {} {})", -b, at.x, at.y);
-    let back = format!("matrix({back_a} {back_b} {} {back_a} 0 0)", -back_b);
+    let (inv_a, inv_b) = (a / (a * a + b * b), -b / (a * a + b * b));
+    let outer = format!("matrix({a} {b} {} {a} {} {})", -b, at.x, at.y);
+    let inner = format!("matrix({inv_a} {inv_b} {} {inv_a} 0 0)", -inv_b);
     html! {
-        <g transform={there} aria-hidden="true">
+        <g transform={outer} aria-hidden="true">
             <g class={glides.then(|| format!("glides after-{after}"))}>
-                <g class={piece.class.clone()} transform={back}>{ render_shapes(&piece.shapes) }</g>
+                <g class={piece.class.clone()} transform={inner}>{ render_shapes(&piece.shapes) }</g>
             </g>
         </g>
     }

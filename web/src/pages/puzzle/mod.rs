@@ -1,4 +1,5 @@
-//! A puzzle. Any scenario with `puzzle` opens like this, in the whole page and in a figure.
+//! The puzzle page: the player makes moves, such as delivering a message, to break a promise (consistency guarantee).
+//! Any scenario with a `puzzle` field opens like this, also in an embedded figure. [`PuzzleSession`] has the game's state.
 
 mod board;
 mod note;
@@ -24,32 +25,32 @@ use crate::components::panels::places::LEARN;
 use crate::platform;
 use crate::platform::observers::use_size;
 
-/// How long the search may keep the page busy at a time, and how many states it explores between two looks at the clock.
-const THINK_MS: f64 = 6.0;
-const THINK_STATES: u32 = 100;
+/// How long the search for hints may keep the page busy at a time, and how many states it explores between two looks at the clock.
+const SEARCH_SLICE_MS: f64 = 6.0;
+const SEARCH_STEP_STATES: u32 = 100;
 /// What gets the focus when a move has taken it away.
-const NEXT_TO_PRESS: &str = ".puzzle :is(.hit, .reasons button, .actions > *)";
+const FOCUS_FALLBACK_SELECTOR: &str = ".puzzle :is(.hit, .reasons button, .actions > *)";
 
 /// The puzzle of the open scenario.
 #[component]
 pub fn Puzzle(props: &AppProps) -> Html {
     let store = props.app.store();
-    // Another address of the same puzzle has other moves, and reads the scenario anew.
+    // Another URL of the same puzzle has other moves. It opens the scenario again, which starts a new generation.
     let opened = use_memo(store.generation, |_| {
         let mut session = PuzzleSession::new(&store.scenario)?;
-        let damage = session.restore(&platform::fragment()).err();
-        Ok::<_, String>((Rc::new(RefCell::new(session)), damage))
+        let link_error = session.restore(&platform::fragment()).err();
+        Ok::<_, String>((Rc::new(RefCell::new(session)), link_error))
     });
-    let (app, damaged) = (props.app.clone(), opened.clone());
+    let (app, opened_in_effect) = (props.app.clone(), opened.clone());
     use_effect_with(store.generation, move |_| {
-        if let Ok((session, Some(damage))) = &*damaged {
-            save(&session.borrow());
-            app.show_error((*damage).to_owned());
+        if let Ok((session, Some(link_error))) = &*opened_in_effect {
+            save_in_url(&session.borrow());
+            app.show_error((*link_error).to_owned());
         }
     });
     match &*opened {
         Ok((session, _)) => {
-            html! { <Playing key={store.generation.0} session={session.clone()}/> }
+            html! { <PuzzleGame key={store.generation.0} session={session.clone()}/> }
         }
         Err(why) => html! {
             <main><div class="error" role="alert"><p>{ sentences(&[tr!("This puzzle can’t be played."), why]) }</p></div></main>
@@ -68,7 +69,7 @@ impl PartialEq for Props {
     }
 }
 
-/// Changes the session, saves it, and draws it again.
+/// Changes the session, saves it in the URL, and renders it again.
 type ChangeSession = Callback<Rc<dyn Fn(&mut PuzzleSession)>>;
 
 /// The buttons and links under the board.
@@ -78,17 +79,19 @@ fn actions(
     level: Option<usize>,
     is_last: bool,
 ) -> Vec<Html> {
-    let button = |words: &'static str, class: Option<&'static str>, act: fn(&mut PuzzleSession)| {
-        let onclick = change.reform(move |_: MouseEvent| Rc::new(act) as _);
-        html! { <button key={words} type="button" {class} {onclick}>{ tr_in("button of a puzzle", words) }</button> }
+    let button = |label: &'static str, class: Option<&'static str>, run: fn(&mut PuzzleSession)| {
+        let onclick = change.reform(move |_: MouseEvent| Rc::new(run) as _);
+        html! { <button key={label} type="button" {class} {onclick}>{ tr_in("button of a puzzle", label) }</button> }
     };
-    let points_at = |target| (session.pointed() == Some(target)).then_some("hinted");
+    let hint_class = |target| (session.pointed() == Some(target)).then_some("hinted");
     let mut actions = Vec::new();
-    if session.mark().is_some() {
-        let next = level.and_then(|level| LEVELS.get(level + 1));
-        actions.extend(next.filter(|_| !routing::is_embedded()).map(|next| {
-            html! { <a key="next" class="next" href={format!("#{next}")}>{ tr!("Next level") }</a> }
-        }));
+    let is_solved = session.mark().is_some();
+    if is_solved {
+        if let Some(next) = level.and_then(|level| LEVELS.get(level + 1))
+            && !routing::is_embedded()
+        {
+            actions.push(html! { <a key="next" class="next" href={format!("#{next}")}>{ tr!("Next level") }</a> });
+        }
         actions.extend(is_last.then(|| {
             html! { <a key="learn" class="next" href={LEARN.address}>{ tr!("To the lessons") }</a> }
         }));
@@ -96,72 +99,46 @@ fn actions(
             let target = routing::is_embedded().then_some("_blank");
             html! { <a key="run" href={format!("#{run}")} {target}>{ tr!("Watch this run") }</a> }
         }));
-        actions.push(button(
-            msg!(context: "button of a puzzle", "Play again"),
-            None,
-            PuzzleSession::restart,
-        ));
+        let label = msg!(context: "button of a puzzle", "Play again");
+        actions.push(button(label, None, PuzzleSession::restart));
     } else if !session.reasons().is_empty() {
-        actions.push(button(
-            msg!(context: "button of a puzzle", "Back to the puzzle"),
-            None,
-            PuzzleSession::withdraw,
-        ));
+        let label = msg!(context: "button of a puzzle", "Back to the puzzle");
+        actions.push(button(label, None, PuzzleSession::withdraw));
     } else {
         if session.game().played().len() > 0 {
-            actions.push(button(
-                msg!(context: "button of a puzzle", "Undo"),
-                points_at(Pointed::Undo),
-                PuzzleSession::undo,
-            ));
-            actions.push(button(
-                msg!(context: "button of a puzzle", "Start again"),
-                None,
-                PuzzleSession::restart,
-            ));
+            let label = msg!(context: "button of a puzzle", "Undo");
+            let class = hint_class(Pointed::Undo);
+            actions.push(button(label, class, PuzzleSession::undo));
+            let label = msg!(context: "button of a puzzle", "Start again");
+            actions.push(button(label, None, PuzzleSession::restart));
         }
-        actions.push(button(
-            msg!(context: "button of a puzzle", "Hint"),
-            Some("ask-for-hint"),
-            PuzzleSession::hint,
-        ));
+        let label = msg!(context: "button of a puzzle", "Hint");
+        actions.push(button(label, Some("ask-for-hint"), PuzzleSession::hint));
         if session.can_claim() {
-            let class = points_at(Pointed::Claim);
-            actions.push(button(
-                msg!(context: "button of a puzzle", "It can’t be done"),
-                class,
-                PuzzleSession::claim,
-            ));
+            let label = msg!(context: "button of a puzzle", "It can’t be done");
+            let class = hint_class(Pointed::Claim);
+            actions.push(button(label, class, PuzzleSession::claim));
         }
     }
     actions
 }
 
-/// The lamp of the promise: its class, its sign, and its state for screen readers.
+/// The promise's status indicator: its CSS class, its sign, and its state for screen readers.
 fn lamp(session: &PuzzleSession) -> (&'static str, &'static str, &'static str) {
     if session.game().position().is_won {
-        (
-            "lamp broken lit",
-            "✗",
-            tr!(context: "before the name of a promise", "Broken:"),
-        )
+        let state = tr!(context: "before the name of a promise", "Broken:");
+        ("lamp broken lit", "✗", state)
     } else if session.mark().is_none() && !session.is_kept() {
-        (
-            "lamp",
-            "–",
-            tr!(context: "before the name of a promise", "To break:"),
-        )
+        let state = tr!(context: "before the name of a promise", "To break:");
+        ("lamp", "–", state)
     } else {
-        (
-            "lamp kept",
-            "✓",
-            tr!(context: "before the name of a promise", "Kept:"),
-        )
+        let state = tr!(context: "before the name of a promise", "Kept:");
+        ("lamp kept", "✓", state)
     }
 }
 
 #[component]
-fn Playing(props: &Props) -> Html {
+fn PuzzleGame(props: &Props) -> Html {
     let redraw = use_force_update();
     let area = use_node_ref();
     let size = use_size(&area, |_| {});
@@ -171,7 +148,7 @@ fn Playing(props: &Props) -> Html {
         let was_pressed = was_pressed.clone();
         Callback::from(move |change: Rc<dyn Fn(&mut PuzzleSession)>| {
             change(&mut session.borrow_mut());
-            save(&session.borrow());
+            save_in_url(&session.borrow());
             was_pressed.replace(true);
             redraw.force_update();
         })
@@ -180,13 +157,13 @@ fn Playing(props: &Props) -> Html {
     use_focus(was_pressed);
 
     let mut session = props.session.borrow_mut();
-    let (mark, pointed) = (session.mark(), session.pointed());
+    let (grade, pointed) = (session.mark(), session.pointed());
     let played = session.game().played().len();
     let address = routing::synced_url();
-    let level = LEVELS.iter().position(|level| is_plain(&address, level));
-    let before = note::use_level_before(level.filter(|_| !routing::is_embedded()));
-    let kept = use_memo(session.earned(), |mark| keep(level, *mark));
-    let (kept, is_saved) = (*kept).clone();
+    let level = LEVELS.iter().position(|level| is_level(&address, level));
+    let previous_level = note::use_level_before(if routing::is_embedded() { None } else { level });
+    let grades = use_memo(session.earned(), |grade| store_grade(level, *grade));
+    let (grades, is_saved) = (*grades).clone();
     use_effect_with(session.earned().is_some(), move |is_solved| {
         if *is_solved {
             say(&HostEvent::solved(played));
@@ -196,11 +173,11 @@ fn Playing(props: &Props) -> Html {
     let on_move = change
         .reform(|chosen| Rc::new(move |session: &mut PuzzleSession| session.play(chosen)) as _);
     let on_reason = change
-        .reform(|place| Rc::new(move |session: &mut PuzzleSession| session.choose(place)) as _);
+        .reform(|index| Rc::new(move |session: &mut PuzzleSession| session.choose(index)) as _);
     let has_reasons = !session.reasons().is_empty();
     let board = (size.0 > 0.0).then(|| session.board(size).clone());
-    let drawn = board.as_ref().map(|board| {
-        let on_move = (mark.is_none() && !has_reasons).then_some(&on_move);
+    let board_view = board.as_ref().map(|board| {
+        let on_move = (grade.is_none() && !has_reasons).then_some(&on_move);
         board::view(board, played, pointed, on_move)
     });
     let is_last = level == Some(LEVELS.len() - 1) && !routing::is_embedded();
@@ -208,21 +185,21 @@ fn Playing(props: &Props) -> Html {
     let (headline, line) = session.caption();
     let (lamp, sign, state) = lamp(&session);
     html! {
-        <main class={classes!("puzzle", mark.map(|_| "solved"))} tabindex="-1" data-moves={played.to_string()}>
+        <main class={classes!("puzzle", grade.map(|_| "solved"))} tabindex="-1" data-moves={played.to_string()}>
             <div class="task">
                 <div class="caption" role="status">
-                    <h2>{ headline }if mark == Some(Grade::Star) { <span class="star" role="img" aria-label={tr!(context: "reward", "A star")}>{ " ★" }</span> }</h2>
+                    <h2>{ headline }if grade == Some(Grade::Star) { <span class="star" role="img" aria-label={tr!(context: "reward", "A star")}>{ " ★" }</span> }</h2>
                     <p><Prose text={line}/></p>
                     if !is_saved && !routing::is_embedded() { <p class="refused">{ progress_not_saved_message() }</p> }
-                    if mark.is_none() && !has_reasons { { note::standing_rule(session.game(), before.as_deref()) } }
+                    if grade.is_none() && !has_reasons { { note::standing_rule(session.game(), previous_level.as_deref()) } }
                 </div>
                 <span class={lamp}><i aria-hidden="true">{ sign }</i><small class="unseen">{ state }{ " " }</small><Prose text={tr(session.game().puzzle().promise.title())}/></span>
             </div>
-            <div class="stage" ref={area} data-stage-ready={drawn.is_some().then_some("")}>{ drawn }</div>
+            <div class="stage" ref={area} data-stage-ready={board_view.is_some().then_some("")}>{ board_view }</div>
             if has_reasons { { note::reasons(&session, &on_reason) } }
-            { note::view(&session, board.as_ref(), before.as_deref(), is_last) }
+            { note::view(&session, board.as_ref(), previous_level.as_deref(), is_last) }
             <div class="actions">{ for actions }</div>
-            if !routing::is_embedded() { { strip(level, &kept) } }
+            if !routing::is_embedded() { { level_links(level, &grades) } }
         </main>
     }
 }
@@ -233,7 +210,7 @@ fn use_focus(was_pressed: Rc<RefCell<bool>>) {
     let is_lost = || platform::focused().is_none_or(|element| element.tag_name() == "BODY");
     use_effect(move || {
         if was_pressed.take() && is_lost() {
-            platform::focus_on(NEXT_TO_PRESS);
+            platform::focus_on(FOCUS_FALLBACK_SELECTOR);
         }
     });
     // So Tab leads to the first move, and not through the bar.
@@ -244,8 +221,8 @@ fn use_focus(was_pressed: Rc<RefCell<bool>>) {
     });
 }
 
-/// Writes the moves into the address, unless that already leads elsewhere. The page around a figure hears of it.
-fn save(session: &PuzzleSession) {
+/// Writes the moves into the URL, unless that already leads elsewhere, and notifies the page that embeds this one.
+fn save_in_url(session: &PuzzleSession) {
     if routing::is_url_in_sync() {
         platform::replace_fragment(&session.saved_in(&routing::synced_url()));
         routing::mark_url_in_sync();
@@ -258,19 +235,19 @@ fn save(session: &PuzzleSession) {
 }
 
 /// Whether an address names a level, and changes nothing in it.
-fn is_plain(address: &Fragment, level: &str) -> bool {
+fn is_level(address: &Fragment, level: &str) -> bool {
     address.name() == level && address.part("set").is_none()
 }
 
-/// Keeps the mark of a level. Returns all marks, and whether the browser has them.
-fn keep(level: Option<usize>, mark: Option<Grade>) -> (String, bool) {
-    let kept = platform::kept(platform::PUZZLES).unwrap_or_default();
-    let Some((level, mark)) = level.zip(mark) else {
-        return (kept, true);
+/// Stores the grade of a level. Returns the grades of all levels as text, and whether the browser has stored them.
+fn store_grade(level: Option<usize>, grade: Option<Grade>) -> (String, bool) {
+    let grades = platform::kept(platform::PUZZLES).unwrap_or_default();
+    let Some((level, grade)) = level.zip(grade) else {
+        return (grades, true);
     };
-    let kept = levels::with_mark(&kept, LEVELS[level], mark);
-    let is_saved = platform::keep(platform::PUZZLES, &kept);
-    (kept, is_saved)
+    let grades = levels::with_mark(&grades, LEVELS[level], grade);
+    let is_saved = platform::keep(platform::PUZZLES, &grades);
+    (grades, is_saved)
 }
 
 /// Lets the search work between the frames, so that a hint is usually known before anybody asks.
@@ -281,12 +258,12 @@ fn use_search(session: &Rc<RefCell<PuzzleSession>>, redraw: UseForceUpdateHandle
         let is_thinking = session.borrow().is_thinking();
         let thinking = is_thinking.then(|| {
             Interval::new(0, move || {
-                let until = platform::now_ms() + THINK_MS;
+                let until = platform::now_ms() + SEARCH_SLICE_MS;
                 while session.borrow().is_thinking() {
                     if platform::now_ms() > until {
                         return;
                     }
-                    session.borrow_mut().think(THINK_STATES);
+                    session.borrow_mut().think(SEARCH_STEP_STATES);
                 }
                 redraw.force_update();
             })
@@ -295,18 +272,18 @@ fn use_search(session: &Rc<RefCell<PuzzleSession>>, redraw: UseForceUpdateHandle
     });
 }
 
-/// A link to each level, with its mark.
-fn strip(here: Option<usize>, kept: &str) -> Html {
-    let link = |(place, level): (usize, &&str)| {
-        let number = place + 1;
-        let (class, sign, said) = match levels::mark_of(kept, level) {
+/// A link to each level, with its grade.
+fn level_links(current_level: Option<usize>, grades: &str) -> Html {
+    let link = |(index, level): (usize, &&str)| {
+        let number = index + 1;
+        let (class, sign, label) = match levels::mark_of(grades, level) {
             None => (None, "", tr!(context: "of a game", "Level {number}")),
             Some(Grade::Solved) => (Some("done"), "✓", tr!("Level {number}, solved")),
             Some(Grade::Star) => (Some("done"), "★", tr!("Level {number}, solved with a star")),
         };
-        let current = (here == Some(place)).then_some("page");
+        let current = (current_level == Some(index)).then_some("page");
         html! {
-            <a {class} href={format!("#{level}")} aria-current={current} aria-label={said}>
+            <a {class} href={format!("#{level}")} aria-current={current} aria-label={label}>
                 { number }<i>{ sign }</i>
             </a>
         }

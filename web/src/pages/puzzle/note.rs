@@ -1,4 +1,4 @@
-//! What a puzzle says below its board: the rules, what the last move did, or the answer to a question. And its reasons.
+//! The texts around a puzzle's board: the rules, what the last move did, a hint, and the reasons why a puzzle may be impossible.
 
 use std::rc::Rc;
 
@@ -16,44 +16,45 @@ use crate::app::story_list;
 use crate::components::dialogs::terms::Prose;
 use crate::platform;
 
-/// The note. `before` is the level before this one.
+/// The note below the board. Rules that `previous_level` did not have are marked as new.
 pub fn view(
     session: &PuzzleSession,
     board: Option<&PuzzleBoard>,
-    before: Option<&Game>,
+    previous_level: Option<&Game>,
     is_last: bool,
 ) -> Html {
-    let is_open = session.mark().is_none();
-    let mut pieces = board.iter().flat_map(|it| &it.pieces);
-    let hinted = pieces.find(|it| session.pointed() == Some(Pointed::Move(it.does)));
+    let is_solved = session.mark().is_some();
+    let mut pieces = board.iter().flat_map(|board| &board.pieces);
+    let hinted = pieces.find(|piece| session.pointed() == Some(Pointed::Move(piece.does)));
     let note = if let Some(answer) = session.answer() {
         html! {
             <p><Prose text={answer}/>if let Some(piece) = hinted { <span class="unseen">{ " " }{ &piece.aria }</span> }</p>
         }
-    } else if is_last && !is_open {
+    } else if is_last && is_solved {
         html! { <p>{ tr!("That was the last puzzle. The lessons explain what you have seen.") }</p> }
     } else if !session.reasons().is_empty() {
         html! { <p>{ tr!("Choose the right reason at the first try to earn the star.") }</p> }
     } else if session.game().played().len() > 0 {
         html! {
             <>
-                <p><Prose text={board.map(|it| it.happened.clone()).unwrap_or_default()}/></p>
-                if is_open && session.is_kept() {
+                <p><Prose text={board.map(|board| board.happened.clone()).unwrap_or_default()}/></p>
+                if !is_solved && session.is_kept() {
                     <p class="lost-game">{ tr!("That did not work. Undo, or start again. Some puzzles can’t be done.") }</p>
                 }
             </>
         }
-    } else if !is_open {
+    } else if is_solved {
         Html::default()
     } else {
         let (new, old): (Vec<_>, Vec<_>) =
-            (rules(session.game(), before).into_iter()).partition(|it| it.is_new);
-        let [new, old] = [new, old].map(|it| Vec::from_iter(it.into_iter().map(|it| it.words)));
+            (rules(session.game(), previous_level).into_iter()).partition(|rule| rule.is_new);
+        let [new, old] =
+            [new, old].map(|rules| Vec::from_iter(rules.into_iter().map(|rule| rule.words)));
         html! {
             <p>
                 <Prose text={sentences(&old)}/>
                 if !new.is_empty() {
-                    { " " }{ as_new(sentences(&new)) }
+                    { " " }{ marked_new(sentences(&new)) }
                 }
             </p>
         }
@@ -61,22 +62,21 @@ pub fn view(
     html! { <div class="move-note" role="status">{ note }</div> }
 }
 
-/// The rule that stays below the task.
-pub fn standing_rule(game: &Game, before: Option<&Game>) -> Html {
-    let rule = travel(game, before);
-    html! { <p class="standing-rule">if rule.is_new { { as_new(rule.words) } } else { { rule.words } }</p> }
+/// The rule about the clients' messages, which stays visible below the task.
+pub fn standing_rule(game: &Game, previous_level: Option<&Game>) -> Html {
+    let rule = travel(game, previous_level);
+    html! { <p class="standing-rule">if rule.is_new { { marked_new(rule.words) } } else { { rule.words } }</p> }
 }
 
-/// Rules that the level before did not have.
-fn as_new(words: String) -> Html {
-    html! { <><mark>{ tr!(context: "mark on a rule", "New") }</mark>{ " " }<span class="new"><Prose text={words}/></span></> }
+fn marked_new(text: String) -> Html {
+    html! { <><mark>{ tr!(context: "mark on a rule", "New") }</mark>{ " " }<span class="new"><Prose {text}/></span></> }
 }
 
-/// The reasons why it can't be done, to choose from.
+/// A button for each reason why the puzzle can't be solved. The player has to choose the right one.
 pub fn reasons(session: &PuzzleSession, on_reason: &Callback<usize>) -> Html {
-    let buttons = session.reasons().iter().enumerate().map(|(place, reason)| {
+    let buttons = session.reasons().iter().enumerate().map(|(index, reason)| {
         let is_wrong = reason.but.is_some() && session.chosen() == Some(reason);
-        let onclick = on_reason.reform(move |_: MouseEvent| place);
+        let onclick = on_reason.reform(move |_: MouseEvent| index);
         html! { <button type="button" class={is_wrong.then_some("wrong")} {onclick}>{ story_text(&reason.say) }</button> }
     });
     html! {
@@ -90,16 +90,17 @@ pub fn reasons(session: &PuzzleSession, on_reason: &Callback<usize>) -> Html {
 /// The level before this one, once its file has loaded.
 #[hook]
 pub fn use_level_before(level: Option<usize>) -> Option<Rc<Game>> {
-    let before = use_state(|| None);
-    let loaded = before.setter();
+    let previous_level = use_state(|| None);
+    let set_previous = previous_level.setter();
     use_effect_with(level, move |level| {
-        if let Some(place) = level.and_then(|it| it.checked_sub(1)) {
-            let heard = Callback::from(move |file: Option<Vec<u8>>| {
-                let level = file.and_then(|it| Scenario::from_bytes(&it).ok());
-                loaded.set(level.and_then(|it| Game::new(&it).ok()).map(Rc::new));
+        if let Some(index) = level.and_then(|level| level.checked_sub(1)) {
+            let on_loaded = Callback::from(move |file: Option<Vec<u8>>| {
+                let scenario = file.and_then(|bytes| Scenario::from_bytes(&bytes).ok());
+                let game = scenario.and_then(|scenario| Game::new(&scenario).ok());
+                set_previous.set(game.map(Rc::new));
             });
-            platform::read_file_bytes(&story_list::story_url(LEVELS[place]), heard);
+            platform::read_file_bytes(&story_list::story_url(LEVELS[index]), on_loaded);
         }
     });
-    (*before).clone()
+    (*previous_level).clone()
 }

@@ -1,4 +1,4 @@
-//! The field with the text: the editor of `web/js/editor`, or a plain text box if that is not there.
+//! The input field for a scenario's text: the code editor of `web/js/editor`, or a plain `<textarea>` if that does not load.
 //!
 //! Both have a `value` and a `selectionStart`, and send the event `input`.
 
@@ -15,14 +15,11 @@ use crate::platform;
 /// The script that defines the element `<scenario-editor>`.
 const SCRIPT: &str = "editor.js";
 /// The script gives its tag this attribute if the element works in this browser.
-const WORKS: &str = "data-works";
+const WORKS_ATTRIBUTE: &str = "data-works";
 
-/// Which of the two it is.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum FieldKind {
-    /// The editor.
     Editor,
-    /// A plain text box.
     Plain,
 }
 
@@ -30,13 +27,14 @@ pub enum FieldKind {
 #[hook]
 pub fn use_field_kind() -> Option<FieldKind> {
     let kind = use_state_eq(|| {
+        // The single-file build of the app has no editor script.
         if is_one_file() {
             Some(FieldKind::Plain)
         } else {
-            works().then_some(FieldKind::Editor)
+            editor_works().then_some(FieldKind::Editor)
         }
     });
-    let (is_known, found) = (kind.is_some(), kind.setter());
+    let (is_known, set_kind) = (kind.is_some(), kind.setter());
     use_effect_with((), move |()| {
         let listeners = (!is_known).then(|| {
             let page = platform::document()?;
@@ -44,9 +42,9 @@ pub fn use_field_kind() -> Option<FieldKind> {
             script.set_attribute("src", SCRIPT).ok()?;
             page.body()?.append_child(&script).ok()?;
             Some(["load", "error"].map(|event| {
-                let found = found.clone();
+                let set_kind = set_kind.clone();
                 EventListener::new(&script, event, move |_| {
-                    found.set(Some(if works() {
+                    set_kind.set(Some(if editor_works() {
                         FieldKind::Editor
                     } else {
                         FieldKind::Plain
@@ -59,8 +57,8 @@ pub fn use_field_kind() -> Option<FieldKind> {
     *kind
 }
 
-fn works() -> bool {
-    let selector = format!("script[{WORKS}]");
+fn editor_works() -> bool {
+    let selector = format!("script[{WORKS_ATTRIBUTE}]");
     let script = platform::document().and_then(|page| page.query_selector(&selector).ok()?);
     script.is_some()
 }
@@ -70,7 +68,6 @@ fn works() -> bool {
 pub struct EditorField(NodeRef);
 
 impl EditorField {
-    /// Its element.
     pub fn view(&self, kind: FieldKind, has_error: bool) -> Html {
         let invalid = has_error.then_some("true");
         match kind {
@@ -81,23 +78,21 @@ impl EditorField {
         }
     }
 
-    /// What it contains.
     pub fn text(&self) -> String {
         platform::value_of(&self.0)
     }
 
-    /// Replaces that.
     pub fn set_text(&self, text: &str) {
         platform::set_value(&self.0, text);
     }
 
-    /// The byte of `text` at which the cursor stands.
+    /// The caret's byte offset in `text`. The browser counts UTF-16 code units.
     pub fn cursor(&self, text: &str) -> Option<usize> {
-        let unit = Reflect::get(self.0.get()?.as_ref(), &"selectionStart".into());
-        Some(hints::byte_at(text, unit.ok()?.as_f64()? as usize))
+        let offset = Reflect::get(self.0.get()?.as_ref(), &"selectionStart".into());
+        Some(hints::byte_at(text, offset.ok()?.as_f64()? as usize))
     }
 
-    /// Gives the editor the colours of the text, and the words that fit at the cursor.
+    /// Gives the editor the syntax highlighting, and the completions at the caret.
     pub fn hint(&self, text: &str, cursor: Option<usize>) {
         self.set("hints", &in_english(|| hints::hints(text, cursor)));
     }

@@ -1,4 +1,4 @@
-//! Where the text comes from, and where it goes: drafts, links, files and the player.
+//! Moves the scenario editor's text from and to the draft in local storage, links, files, saved stories and the player.
 
 use app_logic::edit::{CursorTarget, story};
 use app_logic::history_report::text_in;
@@ -18,8 +18,8 @@ use crate::app::saved_work::{SCENARIO_DRAFT, STORY_NOT_SAVED, update_user_storie
 use crate::components::widgets::text_file::FileError;
 use crate::platform::{self, files};
 
-/// Shows the first text: that of a link, the visitor's draft, or the example. If they come from a story of their own, and
-/// have no unsaved draft, they want to change the one that they come from.
+/// Shows the first text: that of a link, the user's draft, or the example. A user who comes from one of their
+/// saved stories, and has no unsaved draft, gets that story to edit.
 pub fn open_first(editing: &Editing, app: &AppContext) {
     if open_link(editing, app) {
         return;
@@ -28,10 +28,10 @@ pub fn open_first(editing: &Editing, app: &AppContext) {
     let stories = drafts::stories(&stories);
     let is_story = |text: &String| stories.iter().any(|story| story.text == text);
     if !stories.is_empty() && SCENARIO_DRAFT.current_text().as_ref().is_none_or(is_story) {
-        let left = text_of_run(app);
-        if is_story(&left) {
+        let last_run = text_of_run(app);
+        if is_story(&last_run) {
             SCENARIO_DRAFT.save("");
-            return editing.show(&left);
+            return editing.show(&last_run);
         }
     }
     if SCENARIO_DRAFT.current_text().is_none() {
@@ -40,13 +40,13 @@ pub fn open_first(editing: &Editing, app: &AppContext) {
     editing.show(SCENARIO_DRAFT.current_text().as_deref().unwrap_or(EXAMPLE));
 }
 
-/// Shows the text that the address has after the name of this page, if it has one.
+/// Shows the text in the URL, after the name of this page. Returns whether there is one.
 pub fn open_link(editing: &Editing, app: &AppContext) -> bool {
     let fragment = platform::fragment();
     if fragment.page() != Some(Page::Write) || !fragment.has_own_parts() {
         return false;
     }
-    // Otherwise a reload would bring the link's text back, in place of what the visitor has made of it.
+    // Otherwise a reload would bring the link's text back, in place of what the user has made of it.
     platform::replace_fragment(&fragment.moved_to(Page::Write.name()));
     let (address, problems) = Address::read_valid_parts(&fragment);
     if let Some(why) = problems.first() {
@@ -58,10 +58,10 @@ pub fn open_link(editing: &Editing, app: &AppContext) -> bool {
     let saved = open_saved(&Address::default(), &writing::tidy(text)).ok();
     adopt(editing, saved.as_ref().map_or(text, |story| &story.text));
     if let Some(notice) = saved.and_then(|story| in_english(|| story.edition_notice())) {
-        editing.refuse(notice);
+        editing.show_notice(notice);
     }
     if let Some(LinkedMoment::Time(at)) = address.at {
-        editing.picture.show_named_moment(NamedMoment::At(at));
+        editing.preview.show_named_moment(NamedMoment::At(at));
     }
     true
 }
@@ -72,67 +72,64 @@ pub fn open_file(editing: &Editing, name: &str, file: Result<Uint8Array, String>
         Ok(text) => adopt(editing, &text),
         Err(why) => {
             let name = name.to_owned();
-            editing.refuse(FileError::File { name, why }.words());
+            editing.show_notice(FileError::File { name, why }.words());
         }
     }
 }
 
-/// Makes a text the visitor's draft. The last draft can be brought back.
+/// Makes a text the user's draft. The last draft can be brought back.
 pub fn adopt(editing: &Editing, text: &str) {
     if SCENARIO_DRAFT.current_text().as_deref() != Some(text) {
         SCENARIO_DRAFT.set_aside();
     }
     editing.show(text);
-    keep(editing);
+    save_draft(editing);
 }
 
-/// Shows a text that is not the visitor's. Their draft can be brought back.
-pub fn show_other(editing: &Editing, text: &str) {
+/// Shows a text that is not the user's. Their draft can be brought back.
+pub fn show_temporary(editing: &Editing, text: &str) {
     SCENARIO_DRAFT.set_aside();
     editing.show(text);
 }
 
 /// Brings back the draft that was set aside last.
-pub fn show_own(editing: &Editing) {
+pub fn restore_draft(editing: &Editing) {
     SCENARIO_DRAFT.restore_previous_text();
     editing.show(&SCENARIO_DRAFT.current_text().unwrap_or_default());
-    keep(editing);
+    save_draft(editing);
 }
 
-/// Keeps the text as the visitor's draft.
-pub fn keep(editing: &Editing) {
+pub fn save_draft(editing: &Editing) {
     SCENARIO_DRAFT.save(&editing.state().text);
 }
 
-/// The text of the run that the visitor came from.
+/// The text of the run that the user came from.
 pub fn text_of_run(app: &AppContext) -> String {
     in_english(|| drafts::text_of_run(&user_stories(), &app.store()))
 }
 
-/// Has the browser save the text as it is, even with a mistake.
+/// Downloads the text as it is, even with a mistake.
 pub fn save_as_file(editing: &Editing) {
     let text = editing.state().text.clone();
     let name = file_name(&writing::title_of(&text));
     let name = format!("{name}.{}", writing::extension_of(&text));
-    if files::file_of(&text)
-        .and_then(|file| files::offer(&file, &name))
-        .is_err()
-    {
-        editing.refuse("The file can’t be saved here. Copy the text instead.".to_owned());
+    let saved = files::file_of(&text).and_then(|file| files::offer(&file, &name));
+    if saved.is_err() {
+        editing.show_notice("The file can’t be saved here. Copy the text instead.".to_owned());
     }
 }
 
-/// Adds the text to the visitor's own stories, and says if that is not possible.
+/// Adds the text to the user's own stories, and says if that is not possible.
 pub fn save_story(editing: &Editing) {
     if editing.is_valid() && !store_story(editing).1 {
-        editing.refuse("Your story is not saved, because the browser’s storage is full or blocked. Save it as a file.".to_owned());
+        editing.show_notice("Your story is not saved, because the browser’s storage is full or blocked. Save it as a file.".to_owned());
     }
     editing.redraw();
 }
 
-/// Stores the text, which must be valid, as a story. Returns its URL, and whether the browser has taken it.
+/// Stores the text, which must be valid, as a story. Returns its URL, and whether the browser has stored it.
 fn store_story(editing: &Editing) -> (Fragment, bool) {
-    let (text, scenario) = (&editing.state().text, &editing.picture.store().scenario);
+    let (text, scenario) = (&editing.state().text, &editing.preview.store().scenario);
     let address = Address {
         story: if drafts::is_long(text) {
             StorySource::Text(scenario.document.to_string())
@@ -142,39 +139,37 @@ fn store_story(editing: &Editing) -> (Fragment, bool) {
         ..Address::default()
     };
     let url = address.fragment();
-    let own = Own {
+    let story = Own {
         title: &scenario.title,
         address: url.as_str(),
         text,
     };
-    let is_saved = update_user_stories(|kept| drafts::with_story(kept, own));
+    let is_saved = update_user_stories(|stored| drafts::with_story(stored, story));
     (url, is_saved)
 }
 
-/// Leaves for the player, with the text as one of the visitor's own stories.
+/// Leaves for the player, with the text as one of the user's own stories.
 pub fn open_in_player(editing: &Editing, app: &AppContext) {
     if !editing.is_valid() {
         return;
     }
-    let (text, scenario) = (
-        editing.state().text.clone(),
-        editing.picture.store().scenario.clone(),
-    );
-    let (packed, is_saved) = store_story(editing);
-    // A story needs more room than its draft, so the browser may still have that.
+    let text = editing.state().text.clone();
+    let scenario = editing.preview.store().scenario.clone();
+    let (url, is_saved) = store_story(editing);
+    // A story needs more storage than its draft. If it did not fit, the draft stays.
     if is_saved {
         SCENARIO_DRAFT.save("");
     }
     let is_same_story = scenario.title == app.store().scenario.title && scenario.goal.is_none();
     if is_same_story && !writing::is_text_form(&text) {
-        // It is one more run of the same story, so the visitor can compare the two.
+        // It is one more run of the same story, so the user can compare the two.
         app.open(story::rewrite(&app.store(), (*scenario).clone()));
         platform::set_fragment(&routing::synced_url());
         routing::mark_url_in_sync();
     } else {
-        // Another story has an address and runs of its own. It is not read again, because that takes a while for a long text.
+        // Another story has a URL and runs of its own. The text is not parsed again, because that takes a while for a long text.
         let was_surveyed = app.store().shows_survey;
-        platform::set_fragment(&packed);
+        platform::set_fragment(&url);
         let start = CursorTarget::At(start_of(&scenario));
         app.open(story::load(scenario, text, start));
         routing::on_story_opened(app);

@@ -136,7 +136,7 @@ impl ChipPainter {
             let distance = dx.hypot(dy);
             is_hit.then_some((seq, distance))
         });
-        let nearest = hits.min_by(|(_, one), (_, other)| one.total_cmp(other));
+        let nearest = hits.min_by(|(_, a), (_, b)| a.total_cmp(b));
         nearest.map(|(seq, _)| seq)
     }
 

@@ -4,7 +4,7 @@
 //! `scene::export`, as in the CLI. [`standalone`] then makes the result independent of the app's style sheets.
 //!
 //! The exporter works on a [`Still`], which is its own copy of the run. A *shot* is one frame: a simulated time, and how long
-//! it is shown. `rest` makes the shot of a single picture, and `motion` the shots of an animation. [`Frames`] draws them.
+//! it is shown. A single picture has one shot, and an animation many. [`Frames`] draws them.
 
 mod snapshot;
 mod standalone;
@@ -50,10 +50,10 @@ pub struct ExportOptions {
 impl ExportOptions {
     /// With captions, and in the theme that the page's URL asks for.
     pub fn of_url() -> Self {
-        let (asked, _errors) = platform::fragment().shared();
+        let (params, _errors) = platform::fragment().shared();
         ExportOptions {
             has_captions: true,
-            theme: asked.theme,
+            theme: params.theme,
         }
     }
 

@@ -1,6 +1,6 @@
-//! How often reads go wrong in live traffic, and what that costs: against the lag, or without a leader over W and R.
+//! The chart of read anomalies and latencies in live traffic: against the replication lag or, without a leader, over W and R.
 //!
-//! Each point is the playground at other positions of those sliders. Its numbers are the rates that the cards show there.
+//! Each point is the playground at other positions of those sliders. Its numbers come from the [`RateCache`], as on the cards.
 
 mod drawing;
 
@@ -12,15 +12,15 @@ use crate::{Batch, Mode, Parameter, Playground, RateCache, Setup, Share};
 
 pub use drawing::ChartDrawing;
 
-/// The lags of the columns, in milliseconds. The visitor's own takes the place of the nearest one.
+/// The lags of the columns, in milliseconds. The current lag takes the place of the nearest one.
 const LAGS_MS: [u32; 6] = [5, 40, 120, 320, 800, 2000];
 
 /// Which reads a chart counts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Measure {
-    /// The stale ones.
+    /// Stale reads.
     Stale,
-    /// Those that break a promise of [`PICTURED`].
+    /// Reads that break the promise (consistency guarantee) at this index of [`READ_PROMISES`].
     Lane(usize),
 }
 
@@ -31,15 +31,15 @@ pub struct RateChart {
     pub points: Vec<Playground>,
     /// How many points a row has.
     pub columns: usize,
-    /// The index of the visitor's own settings.
+    /// The index of the point with the current settings.
     pub here: usize,
 }
 
 impl Measure {
-    /// All of them, in the order of the screen.
+    /// All measures, in the order of the screen.
     pub const ALL: [Measure; 4] = [Self::Stale, Self::Lane(0), Self::Lane(1), Self::Lane(2)];
 
-    /// Its name on the screen.
+    /// The name on the screen.
     pub fn name(self) -> &'static str {
         match self {
             Measure::Stale => tr!("Stale reads"),
@@ -47,11 +47,19 @@ impl Measure {
         }
     }
 
-    /// Its share of the reads, and whether no run at all has such a read.
-    fn of(self, rates: &LiveRates) -> (Share, bool) {
+    /// The share of the reads that are counted.
+    fn share(self, rates: &LiveRates) -> Share {
         match self {
-            Measure::Stale => (rates.stale, rates.is_never_stale),
-            Measure::Lane(lane) => (rates.lanes[lane], rates.guaranteed[lane]),
+            Measure::Stale => rates.stale,
+            Measure::Lane(lane) => rates.lanes[lane],
+        }
+    }
+
+    /// Whether the settings guarantee that no run has such a read.
+    fn is_ruled_out(self, rates: &LiveRates) -> bool {
+        match self {
+            Measure::Stale => rates.is_never_stale,
+            Measure::Lane(lane) => rates.guaranteed[lane],
         }
     }
 }
@@ -71,31 +79,32 @@ impl RateChart {
                 here: ((setup.n - setup.w) * setup.n + setup.r.min(setup.n) - 1) as usize,
             };
         }
-        // Lags are near if their ratio is small, so two columns part at their geometric mean.
-        let is_past = |pair: &&[u32]| u64::from(pair[0] * pair[1]) < u64::from(setup.lag_ms).pow(2);
-        let here = LAGS_MS.windows(2).filter(is_past).count();
+        // Lags are near if their ratio is small, so the boundary between two columns is their geometric mean.
+        let is_past =
+            |[low, high]: &&[u32; 2]| u64::from(low * high) < u64::from(setup.lag_ms).pow(2);
+        let current = LAGS_MS.array_windows::<2>().filter(is_past).count();
         let mut lags_ms = LAGS_MS;
-        lags_ms[here] = setup.lag_ms;
+        lags_ms[current] = setup.lag_ms;
         let point = |lag_ms| playground.with_setup(Setup { lag_ms, ..setup });
         RateChart {
             points: lags_ms.map(point).into(),
             columns: lags_ms.len(),
-            here,
+            here: current,
         }
     }
 
     /// The next runs of the point that has the fewest. Two workers each take one `half` of the points, 0 or 1.
     pub fn next_batch(&self, cache: &RateCache, half: usize) -> Option<Batch> {
-        let own = self.points.iter().skip(half).step_by(2);
-        let batches = own.filter_map(|point| cache.batch_for(point));
+        let points = self.points.iter().skip(half).step_by(2);
+        let batches = points.filter_map(|point| cache.batch_for(point));
         batches.min_by_key(|batch| batch.seeds.start)
     }
 
     /// The number of runs so far, and the number that there will be.
     pub fn progress(&self, cache: &RateCache) -> (u32, u32) {
         let rates = self.points.iter().filter_map(|point| cache.live(point));
-        let all = SEEDS * self.points.len() as u32;
-        (rates.map(|rates| rates.runs).sum(), all)
+        let total = SEEDS * self.points.len() as u32;
+        (rates.map(|rates| rates.runs).sum(), total)
     }
 
     fn is_grid(&self) -> bool {

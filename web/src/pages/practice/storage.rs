@@ -1,0 +1,38 @@
+//! Keeps a student's practice progress in the browser's local storage.
+
+use std::cell::RefCell;
+
+use questions::PracticeProgress;
+
+use crate::platform;
+
+const STORAGE_KEY: &str = "replicascope.practice";
+
+thread_local! {
+    /// Outlives the page's component even if the browser stores nothing, so that a student can watch a run and come back.
+    static LAST_SAVED: RefCell<Option<PracticeProgress>> = const { RefCell::new(None) };
+}
+
+fn stored() -> Option<PracticeProgress> {
+    PracticeProgress::read(&platform::kept(STORAGE_KEY)?)
+}
+
+/// Takes the progress that this tab saved last, or else reads the stored one.
+pub fn take() -> Option<PracticeProgress> {
+    LAST_SAVED.take().or_else(stored)
+}
+
+/// Saves the progress, and returns it merged with what other tabs have scored meanwhile.
+pub fn save(progress: PracticeProgress) -> PracticeProgress {
+    let progress = stored().iter().fold(progress, PracticeProgress::joined);
+    platform::keep(STORAGE_KEY, &progress.text());
+    LAST_SAVED.set(Some(progress.clone()));
+    progress
+}
+
+/// Whether the storage lacks some answers of the current series.
+pub fn is_unsaved(progress: &PracticeProgress) -> bool {
+    let series = progress.address().series;
+    let (_, answered) = progress.score(series);
+    stored().map_or(0, |stored| stored.score(series).1) < answered
+}
