@@ -1,6 +1,7 @@
-//! `replicascope`: runs scenarios, and judges histories, without a screen, on the same core as the page.
+//! The `replicascope` command: runs scenarios and checks histories, on the same core as the web app.
+//! This file has `main`, and the helpers that all commands share.
 //!
-//! Bad input gives a sentence on the standard error and exit code 2, and prints nothing.
+//! Bad input gives a sentence on standard error and exit code 2, and nothing on standard output.
 
 #![forbid(unsafe_code)]
 
@@ -23,72 +24,74 @@ use serde_json::Value as Json;
 
 use crate::arguments::{CliCommand, NoCommand};
 use crate::output::destination::Destination;
-use crate::output::{Text, complain};
+use crate::output::{Text, print_warning};
 
-/// What a command prints, its complaints and its exit code.
+/// The result of a command: `text` for standard output or `--output`, `warnings` for standard error, and the exit code.
 struct Outcome {
-    print: Text,
-    complaints: Vec<String>,
-    exit: u8,
+    text: Text,
+    warnings: Vec<String>,
+    exit_code: u8,
 }
 
 impl Outcome {
-    fn fine(print: impl Into<Text>) -> Self {
+    fn ok(text: impl Into<Text>) -> Self {
         Self {
-            print: print.into(),
-            complaints: Vec::new(),
-            exit: 0,
+            text: text.into(),
+            warnings: Vec::new(),
+            exit_code: 0,
         }
     }
 }
 
 /// Exit code if a scenario does not give what it expects.
-const UNMET: u8 = 1;
+const EXIT_UNMET: u8 = 1;
 /// Exit code for bad input.
-const BAD_INPUT: u8 = 2;
+const EXIT_BAD_INPUT: u8 = 2;
 /// Exit code after Ctrl-C.
-const INTERRUPTED: u8 = 130;
+const EXIT_INTERRUPTED: u8 = 130;
 
 fn main() -> ExitCode {
-    let exit = match arguments::read(std::env::args_os().skip(1).collect()) {
-        Ok(command) => carry_out_and_print(command),
-        Err(NoCommand::Help(help)) => output::written(help.print())
-            .map(|()| if help.use_stderr() { BAD_INPUT } else { 0 })
+    let result = match arguments::read(std::env::args_os().skip(1).collect()) {
+        Ok(command) => execute_and_print(command),
+        Err(NoCommand::Help(help)) => output::ignore_broken_pipe(help.print())
+            .map(|()| if help.use_stderr() { EXIT_BAD_INPUT } else { 0 })
             .map_err(|error| vec![error]),
         Err(NoCommand::Refused(error)) => Err(vec![error]),
     };
-    ExitCode::from(exit.unwrap_or_else(|errors| {
-        errors.iter().for_each(|error| output::fail(error));
-        BAD_INPUT
+    ExitCode::from(result.unwrap_or_else(|errors| {
+        errors.iter().for_each(|error| output::print_error(error));
+        EXIT_BAD_INPUT
     }))
 }
 
-/// Returns the exit code.
-fn carry_out_and_print(command: CliCommand) -> Result<u8, Vec<String>> {
+/// Runs a command and prints its outcome. Returns the exit code.
+fn execute_and_print(command: CliCommand) -> Result<u8, Vec<String>> {
     let destination = Destination::of(&command).map_err(|error| vec![error])?;
-    let outcome = commands::carry_out(command, destination.audience)?;
-    let printed = destination.deliver(&outcome.print);
-    outcome
-        .complaints
-        .iter()
-        .for_each(|complaint| complain(complaint));
-    printed.map(|()| outcome.exit).map_err(|error| vec![error])
+    let outcome = commands::execute(command, destination.audience)?;
+    let printed = destination.write(&outcome.text);
+    for warning in &outcome.warnings {
+        print_warning(warning);
+    }
+    printed
+        .map(|()| outcome.exit_code)
+        .map_err(|error| vec![error])
 }
 
-fn warn_of(file: &str, doubts: impl IntoIterator<Item = String>) {
-    for doubt in doubts {
-        complain(&format!("{file}: {doubt}"));
+/// Prints each warning after the name of its file.
+fn warn(file: &str, warnings: impl IntoIterator<Item = String>) {
+    for warning in warnings {
+        print_warning(&format!("{file}: {warning}"));
     }
 }
 
-fn run_to_the_end(scenario: &Arc<Scenario>, seed: u64) -> Box<dyn Run> {
+fn run_to_end(scenario: &Arc<Scenario>, seed: u64) -> Box<dyn Run> {
     let mut run = run::open(Arc::clone(scenario), seed);
     run.seek(SimTime(u64::MAX));
     run
 }
 
-/// The scenario with the changes of `--set`.
-fn changed(scenario: &Scenario, changes: &[(String, Json)]) -> Result<Scenario, String> {
+/// Returns the scenario with the changes of `--set`.
+fn apply_changes(scenario: &Scenario, changes: &[(String, Json)]) -> Result<Scenario, String> {
     let changes = changes.iter();
     let changes = changes.map(|(pointer, value)| (pointer.as_str(), value.clone()));
     scenario
@@ -96,26 +99,26 @@ fn changed(scenario: &Scenario, changes: &[(String, Json)]) -> Result<Scenario, 
         .map_err(|error| format!("--set: {error}"))
 }
 
-/// The bytes of a file. It reads at most one byte more than allowed, which shows that the file is too large.
-fn bytes_of(file: &OsStr, most: usize) -> Result<Vec<u8>, String> {
+/// Reads a file, or standard input for `-`. It stops one byte past `bytes_max`, which shows the caller that the file is too large.
+fn read_bytes(file: &OsStr, bytes_max: usize) -> Result<Vec<u8>, String> {
     let mut bytes = Vec::new();
-    let most = most as u64 + 1;
+    let limit = bytes_max as u64 + 1;
     let read = if file == "-" {
-        io::stdin().lock().take(most).read_to_end(&mut bytes)
+        io::stdin().lock().take(limit).read_to_end(&mut bytes)
     } else {
-        File::open(file).and_then(|file| file.take(most).read_to_end(&mut bytes))
+        File::open(file).and_then(|file| file.take(limit).read_to_end(&mut bytes))
     };
-    read.map_err(|error| format!("{}: {error}", shown(file)))?;
+    read.map_err(|error| format!("{}: {error}", display_name(file)))?;
     Ok(bytes)
 }
 
-/// What a file is called in a line of text.
-fn shown(file: &OsStr) -> String {
-    output::line(&name(file))
+/// The name of a file, escaped for messages.
+fn display_name(file: &OsStr) -> String {
+    output::escape_line(&raw_name(file))
 }
 
-/// What a file is called in JSON and in tables.
-fn name(file: &OsStr) -> String {
+/// The name of a file, unescaped, for JSON and tables.
+fn raw_name(file: &OsStr) -> String {
     match file.to_str() {
         Some("-") => "standard input".to_owned(),
         Some(text) => text.to_owned(),
@@ -123,7 +126,7 @@ fn name(file: &OsStr) -> String {
     }
 }
 
-fn json(value: &impl serde::Serialize) -> String {
+fn json_line(value: &impl serde::Serialize) -> String {
     let text = serde_json::to_string(value);
     text.expect("plain data with texts for names can be written as JSON") + "\n"
 }

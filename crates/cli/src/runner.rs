@@ -1,4 +1,4 @@
-//! Runs many seeds on all cores. Each thread takes the next seeds when it is free.
+//! A thread pool that runs many seeds on all cores. Each thread takes the next batch of seeds when it is free.
 
 use std::num::NonZeroUsize;
 use std::ops::Range;
@@ -10,15 +10,15 @@ use std::{iter, process, thread};
 use replication::fixes::{self, Sample};
 use replication::scenario::Scenario;
 
-use crate::{INTERRUPTED, Outcome};
+use crate::{EXIT_INTERRUPTED, Outcome};
 
 /// A thread takes as many seeds at once as it can run in about this time. It can be stopped between two such batches.
-const BATCH: Duration = Duration::from_millis(20);
+const BATCH_TIME: Duration = Duration::from_millis(20);
 
 /// The seeds that one thread runs, in rising order.
 pub type Batches<'a> = &'a mut dyn Iterator<Item = Range<u64>>;
 
-/// Shares seeds among threads.
+/// Distributes seeds among threads.
 #[derive(Debug)]
 pub struct Runner {
     /// How many threads there are, at most.
@@ -36,14 +36,14 @@ impl Default for Runner {
     }
 }
 
-/// A flag that is set when the user presses Ctrl-C. The second time, the command ends at once.
+/// Returns a flag that is set when the user presses Ctrl-C. A second Ctrl-C exits at once.
 pub fn stop_with_ctrl_c() -> Arc<AtomicBool> {
     let is_stopped = Arc::new(AtomicBool::new(false));
     let flag = Arc::clone(&is_stopped);
     // If the handler can't be set, Ctrl-C ends the command as usual.
     let _ = ctrlc::set_handler(move || {
         if flag.swap(true, Ordering::Relaxed) {
-            process::exit(INTERRUPTED.into());
+            process::exit(EXIT_INTERRUPTED.into());
         }
     });
     is_stopped
@@ -58,17 +58,17 @@ impl Runner {
         }
     }
 
-    /// Marks the outcome of its runs as partial if it was stopped.
+    /// Marks an outcome as partial if the runner was stopped.
     pub fn finish(&self, mut outcome: Outcome) -> Outcome {
         if self.is_stopped.load(Ordering::Relaxed) {
-            outcome.exit = INTERRUPTED;
-            outcome.complaints = vec!["interrupted: these are the runs that were over".to_owned()];
+            outcome.exit_code = EXIT_INTERRUPTED;
+            outcome.warnings = vec!["interrupted: these are the runs that were over".to_owned()];
         }
         outcome
     }
 
     /// Calls `work` once on each thread, and returns the results: at least one. Which thread gets which seeds differs from
-    /// call to call. `progress` hears how many more runs are over.
+    /// call to call. `progress` is called with the number of runs that have finished since its last call.
     pub fn run<T: Send>(
         &self,
         seeds: Range<u64>,
@@ -77,40 +77,40 @@ impl Runner {
     ) -> Vec<T> {
         let threads = seeds.end.saturating_sub(seeds.start);
         let threads = threads.clamp(1, self.threads as u64);
-        let next = AtomicU64::new(seeds.start);
-        let on_thread = |done: mpsc::Sender<u64>| {
+        let next_seed = AtomicU64::new(seeds.start);
+        let worker_main = |sender: mpsc::Sender<u64>| {
             let (mut size, mut began) = (0, Instant::now());
             work(&mut iter::from_fn(|| {
                 // If nobody receives the count any more, the work still goes on.
-                let _ = done.send(size);
+                let _ = sender.send(size);
                 if self.is_stopped.load(Ordering::Relaxed) {
                     return None;
                 }
-                let fits = match began.elapsed() {
-                    took if took < BATCH / 2 => size * 2,
-                    took if took > BATCH => size / 2,
+                let ideal = match began.elapsed() {
+                    took if took < BATCH_TIME / 2 => size * 2,
+                    took if took > BATCH_TIME => size / 2,
                     _ => size,
                 };
                 // The last batches are small, so that all threads end together.
-                let left = seeds.end.saturating_sub(next.load(Ordering::Relaxed));
-                let wanted = fits.min(left / (2 * threads)).max(1);
-                let from = next.fetch_add(wanted, Ordering::Relaxed);
+                let remaining = seeds.end.saturating_sub(next_seed.load(Ordering::Relaxed));
+                let wanted = ideal.min(remaining / (2 * threads)).max(1);
+                let from = next_seed.fetch_add(wanted, Ordering::Relaxed);
                 (size, began) = (wanted.min(seeds.end.saturating_sub(from)), Instant::now());
                 (size > 0).then(|| from..from + size)
             }))
         };
-        let (done, counts) = mpsc::channel();
+        let (sender, counts) = mpsc::channel();
         thread::scope(|scope| {
-            let senders = iter::repeat_n(done, threads as usize);
-            let workers = Vec::from_iter(senders.map(|done| scope.spawn(|| on_thread(done))));
+            let senders = iter::repeat_n(sender, threads as usize);
+            let workers = Vec::from_iter(senders.map(|sender| scope.spawn(|| worker_main(sender))));
             // This ends when the last thread has finished.
             counts.iter().for_each(progress);
             let results = workers.into_iter().map(|worker| worker.join());
-            results.map(|it| it.expect("a run never panics")).collect()
+            Vec::from_iter(results.map(|result| result.expect("a run never panics")))
         })
     }
 
-    /// The same as [`fixes::sample`].
+    /// A parallel version of [`fixes::sample`], with the same result.
     pub fn sample(&self, scenario: &Arc<Scenario>, seeds: Range<u64>) -> Sample {
         let part = |seeds: Range<u64>| (seeds.start, fixes::sample(scenario, seeds));
         let parts = self.run(seeds, drop, |batches| Vec::from_iter(batches.map(part)));
@@ -144,7 +144,9 @@ pub mod tests {
         {
             let mut counted = 0;
             let count = |runs| counted += runs;
-            let given = on(threads).run(seeds.clone(), count, |it| Vec::from_iter(it.flatten()));
+            let given = on(threads).run(seeds.clone(), count, |batches| {
+                Vec::from_iter(batches.flatten())
+            });
             assert_eq!(given.len(), parts);
             let mut all = given.concat();
             all.sort_unstable();
@@ -157,7 +159,8 @@ pub mod tests {
     fn no_batch_begins_after_a_stop() {
         let runner = on(1);
         let stop = |_: &Range<u64>| runner.is_stopped.store(true, Ordering::Relaxed);
-        assert_eq!(runner.run(0..300, drop, |it| it.inspect(stop).count()), [1]);
+        let counts = runner.run(0..300, drop, |batches| batches.inspect(stop).count());
+        assert_eq!(counts, [1]);
     }
 
     #[test]

@@ -1,4 +1,4 @@
-//! The address of a question on the page: `practice?chapter=lag&seed=7&version=2`, or the same with `kind=read`.
+//! The URL fragment of a question on the Practice page: `practice?chapter=lag&seed=7&version=2`, or with `kind=read` as the series.
 
 use std::fmt;
 
@@ -9,17 +9,17 @@ use text::tr;
 
 use crate::{LessonChapter, Question, QuestionKind, QuestionTemplate, QuestionVersion, SEED_MAX};
 
-/// Stands for the usual kinds in turn.
+/// The value of `kind` that selects [`QuestionSeries::Usual`].
 const ALL: &str = "all";
 
-/// Which questions follow each other. It is written as a part of an address.
+/// Which kinds of questions follow each other. `Display` writes it as a URL parameter.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum QuestionSeries {
-    /// Those of [`QuestionKind::USUAL`], in turn.
+    /// The kinds of [`QuestionKind::USUAL`], in turn.
     Usual,
-    /// Those of one kind.
+    /// One kind.
     Kind(QuestionKind),
-    /// Those of a chapter of the lessons.
+    /// The kinds of a chapter of the lessons, in turn.
     Chapter(LessonChapter),
 }
 
@@ -32,7 +32,7 @@ impl QuestionSeries {
             .chain([QuestionSeries::Usual])
     }
 
-    /// Its chapter, if it is one.
+    /// The chapter, if the series is one.
     pub fn chapter(self) -> Option<LessonChapter> {
         match self {
             QuestionSeries::Chapter(chapter) => Some(chapter),
@@ -40,12 +40,19 @@ impl QuestionSeries {
         }
     }
 
-    /// What people call it.
+    /// The chapter that review questions come from.
+    pub(crate) fn previous_chapter(self) -> Option<LessonChapter> {
+        self.chapter()?.previous()
+    }
+
+    /// The translated title.
     pub fn title(self) -> String {
         match self {
             QuestionSeries::Usual => tr!("Quorums and consistency").to_owned(),
             QuestionSeries::Kind(kind) => kind.title().to_owned(),
-            QuestionSeries::Chapter(it) => format!("{}. {}", it.number(), it.title()),
+            QuestionSeries::Chapter(chapter) => {
+                format!("{}. {}", chapter.number(), chapter.title())
+            }
         }
     }
 }
@@ -60,7 +67,7 @@ impl fmt::Display for QuestionSeries {
     }
 }
 
-/// Where somebody is in a series of questions.
+/// Identifies one question in a series.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct QuestionAddress {
     /// The series.
@@ -69,7 +76,7 @@ pub struct QuestionAddress {
     pub seed: u64,
     /// The version of the questions.
     pub version: QuestionVersion,
-    /// Whether the question is one of the chapter before the series' own.
+    /// Whether this is a review question, from the chapter before that of the series.
     pub is_review: bool,
 }
 
@@ -84,70 +91,64 @@ impl QuestionAddress {
         }
     }
 
-    /// Reads what stands after the `#`. `seed` counts if that names none. If it names a seed but no version, it means version 1.
+    /// Parses a URL fragment, without the `#`. One that has a seed but no version means version 1.
     ///
     /// # Errors
-    /// One that names the part, its value and what is allowed.
-    pub fn read(fragment: &str, seed: u64) -> Result<QuestionAddress, String> {
-        let mut address = QuestionAddress::new(seed);
+    /// A message with the parameter, its value and what is allowed.
+    pub fn read(fragment: &str, default_seed: u64) -> Result<QuestionAddress, String> {
+        let mut address = QuestionAddress::new(default_seed);
         let mut version = None;
         for (name, value) in Fragment::read(fragment).own_parts() {
             let part = format!("{name}={value}");
-            let refused = |allowed: &str| format!("{} is not allowed: {allowed}", quoted(&part));
+            let error = |allowed: &str| format!("{} is not allowed: {allowed}", quoted(&part));
             match (name, value) {
                 ("kind", ALL) => address.series = QuestionSeries::Usual,
                 ("kind", name) => {
                     let names = QuestionKind::ALL.map(QuestionKind::name).join(", ");
-                    let unknown = || refused(&format!("the kinds are {names} and {ALL}"));
+                    let unknown = || error(&format!("the kinds are {names} and {ALL}"));
                     address.series =
                         QuestionSeries::Kind(QuestionKind::named(name).ok_or_else(unknown)?);
                 }
                 ("chapter", name) => {
                     let names = Vec::from_iter(LessonChapter::all().map(LessonChapter::name));
-                    let unknown = || refused(&format!("the chapters are {}", listed(&names)));
+                    let unknown = || error(&format!("the chapters are {}", listed(&names)));
                     address.series =
                         QuestionSeries::Chapter(LessonChapter::named(name).ok_or_else(unknown)?);
                 }
                 ("seed", number) => {
                     let seed = number.parse().ok().filter(|seed| *seed <= SEED_MAX);
                     let allowed = format!("a seed is a whole number from 0 to {SEED_MAX}");
-                    address.seed = seed.ok_or_else(|| refused(&allowed))?;
+                    address.seed = seed.ok_or_else(|| error(&allowed))?;
                     address.version = QuestionVersion::One;
                 }
                 ("review", "1") => address.is_review = true,
                 ("version", number) => {
-                    let mut all = QuestionVersion::ALL.into_iter();
-                    let named = all.find(|it| number.parse() == Ok(it.number()));
+                    let mut versions = QuestionVersion::ALL.into_iter();
+                    let found = versions.find(|version| number.parse() == Ok(version.number()));
                     let newest = QuestionVersion::NEWEST.number();
                     let allowed = format!("this site has versions 1 to {newest}");
-                    version = Some(named.ok_or_else(|| refused(&allowed))?);
+                    version = Some(found.ok_or_else(|| error(&allowed))?);
                 }
                 _ => {
-                    return Err(refused(
+                    return Err(error(
                         "the parts are chapter, kind, seed, version, review=1, theme and lang",
                     ));
                 }
             }
         }
-        if address.is_review
-            && address
-                .series
-                .chapter()
-                .and_then(LessonChapter::previous)
-                .is_none()
-        {
+        if address.is_review && address.series.previous_chapter().is_none() {
             return Err("“review=1” needs a chapter that follows another one".to_owned());
         }
         address.version = version.unwrap_or(address.version);
         Ok(address)
     }
 
-    /// The question that is here.
+    /// Generates the question.
     pub fn question(self) -> Question {
         Question::new(self.version, self.kind(), self.seed)
     }
 
-    /// The template of the question that is here.
+    /// The template of the question, without generating it.
     pub fn template(self) -> QuestionTemplate {
         self.kind().template(self.version, self.seed)
     }

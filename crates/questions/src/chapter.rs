@@ -1,72 +1,77 @@
-//! The chapters of the lessons: which questions each asks, and which paragraph teaches an answer.
+//! The chapters of the lessons: which kinds of questions each asks, and which paragraph explains an answer.
 
 use text::language::tr_in;
 use text::msg;
 
 use crate::QuestionKind::{self, *};
 
-/// The name of each chapter in addresses, its title, and the kinds that take turns in it.
-const CHAPTERS: [(&str, &str, &[QuestionKind]); 12] = [
-    (
-        "why-copies",
-        msg!(context: "title of a chapter", "Why copies?"),
-        &[Survival],
-    ),
-    (
-        "done",
-        msg!(context: "title of a chapter", "What does “done” mean?"),
-        &[Done],
-    ),
-    (
-        "lag",
-        msg!(context: "title of a chapter", "A copy is late"),
-        &[Lag],
-    ),
-    (
-        "sessions",
-        msg!(context: "title of a chapter", "Never back in time"),
-        &[Session],
-    ),
-    (
-        "failover",
-        msg!(context: "title of a chapter", "The leader fails"),
-        &[Failover],
-    ),
-    (
-        "catching-up",
-        msg!(context: "title of a chapter", "Copies catch up"),
-        &[CatchUp],
-    ),
-    (
-        "many-leaders",
-        msg!(context: "title of a chapter", "Two leaders"),
-        &[Conflict],
-    ),
-    (
-        "no-leader",
-        msg!(context: "title of a chapter", "No leader"),
-        &[Read, Quorum],
-    ),
-    (
-        "healing",
-        msg!(context: "title of a chapter", "Copies heal"),
-        &[Repair],
-    ),
-    (
-        "consistency",
-        msg!(context: "title of a chapter", "How consistent?"),
-        &[Promise, Consistency],
-    ),
-    (
-        "trade-offs",
-        msg!(context: "title of a chapter", "One leader, many or none"),
-        &[Done, Conflict, Quorum, Failover],
-    ),
-    (
-        "choosing",
-        msg!(context: "title of a chapter", "Review a design"),
-        &QuestionKind::ALL,
-    ),
+struct Chapter {
+    name: &'static str,
+    title: &'static str,
+    kinds: &'static [QuestionKind],
+}
+
+const CHAPTERS: [Chapter; 12] = [
+    Chapter {
+        name: "why-copies",
+        title: msg!(context: "title of a chapter", "Why copies?"),
+        kinds: &[Survival],
+    },
+    Chapter {
+        name: "done",
+        title: msg!(context: "title of a chapter", "What does “done” mean?"),
+        kinds: &[Done],
+    },
+    Chapter {
+        name: "lag",
+        title: msg!(context: "title of a chapter", "A copy is late"),
+        kinds: &[Lag],
+    },
+    Chapter {
+        name: "sessions",
+        title: msg!(context: "title of a chapter", "Never back in time"),
+        kinds: &[Session],
+    },
+    Chapter {
+        name: "failover",
+        title: msg!(context: "title of a chapter", "The leader fails"),
+        kinds: &[Failover],
+    },
+    Chapter {
+        name: "catching-up",
+        title: msg!(context: "title of a chapter", "Copies catch up"),
+        kinds: &[CatchUp],
+    },
+    Chapter {
+        name: "many-leaders",
+        title: msg!(context: "title of a chapter", "Two leaders"),
+        kinds: &[Conflict],
+    },
+    Chapter {
+        name: "no-leader",
+        title: msg!(context: "title of a chapter", "No leader"),
+        kinds: &[Read, Quorum],
+    },
+    Chapter {
+        name: "healing",
+        title: msg!(context: "title of a chapter", "Copies heal"),
+        kinds: &[Repair],
+    },
+    Chapter {
+        name: "consistency",
+        title: msg!(context: "title of a chapter", "How consistent?"),
+        kinds: &[Promise, Consistency],
+    },
+    Chapter {
+        name: "trade-offs",
+        title: msg!(context: "title of a chapter", "One leader, many or none"),
+        kinds: &[Done, Conflict, Quorum, Failover],
+    },
+    Chapter {
+        name: "choosing",
+        title: msg!(context: "title of a chapter", "Review a design"),
+        kinds: &QuestionKind::ALL,
+    },
 ];
 
 /// A chapter of the lessons.
@@ -74,7 +79,7 @@ const CHAPTERS: [(&str, &str, &[QuestionKind]); 12] = [
 pub struct LessonChapter(usize);
 
 impl LessonChapter {
-    /// Where a newcomer begins.
+    /// The first chapter.
     pub const FIRST: LessonChapter = LessonChapter(0);
 
     /// All chapters, in their order.
@@ -84,62 +89,62 @@ impl LessonChapter {
 
     /// The chapter of this name.
     pub fn named(name: &str) -> Option<LessonChapter> {
-        LessonChapter::all().find(|it| it.name() == name)
+        LessonChapter::all().find(|chapter| chapter.name() == name)
     }
 
-    /// Its name in addresses.
+    /// The name in URLs.
     pub fn name(self) -> &'static str {
-        CHAPTERS[self.0].0
+        CHAPTERS[self.0].name
     }
 
-    /// Its title.
+    /// The translated title.
     pub fn title(self) -> &'static str {
-        tr_in("title of a chapter", CHAPTERS[self.0].1)
+        tr_in("title of a chapter", CHAPTERS[self.0].title)
     }
 
-    /// Its number, from 1.
+    /// The number, from 1.
     pub fn number(self) -> usize {
         self.0 + 1
     }
 
-    /// The kinds that take turns in it.
+    /// The kinds of questions that the chapter asks, in turn.
     pub fn kinds(self) -> &'static [QuestionKind] {
-        CHAPTERS[self.0].2
+        CHAPTERS[self.0].kinds
     }
 
-    /// The chapter before it.
+    /// The previous chapter.
     pub fn previous(self) -> Option<LessonChapter> {
         self.0.checked_sub(1).map(LessonChapter)
     }
 
-    /// The chapter after it.
+    /// The next chapter.
     pub fn next(self) -> Option<LessonChapter> {
         LessonChapter::all().nth(self.0 + 1)
     }
 
-    /// The address of its lesson in the site.
+    /// The URL of the chapter's lesson, relative to the site.
     pub fn lesson(self) -> String {
         format!("learn-{}.html", self.name())
     }
 }
 
-/// Declares [`Paragraph`] from one table.
+/// Declares [`Paragraph`] from rows of a variant, a chapter and an HTML anchor.
 macro_rules! paragraphs {
-    ($($name:ident $chapter:literal $place:literal,)*) => {
+    ($($name:ident $chapter:literal $anchor:literal,)*) => {
         /// A section of a lesson that teaches an answer.
         #[derive(Clone, Copy, Debug, PartialEq, Eq)]
         #[non_exhaustive]
         pub enum Paragraph {
-            $(#[doc = concat!("`", $place, "` in the chapter `", $chapter, "`.")] $name,)*
+            $(#[doc = concat!("`", $anchor, "` in the chapter `", $chapter, "`.")] $name,)*
         }
 
         impl Paragraph {
-            /// All that an answer can lead to.
+            /// All paragraphs.
             pub const ALL: &[Paragraph] = &[$(Paragraph::$name),*];
 
-            /// Its address in the site.
+            /// The URL, relative to the site.
             pub fn address(self) -> &'static str {
-                [$(concat!("learn-", $chapter, ".html#", $place)),*][self as usize]
+                [$(concat!("learn-", $chapter, ".html#", $anchor)),*][self as usize]
             }
         }
     };

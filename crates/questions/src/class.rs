@@ -1,11 +1,11 @@
-//! A variant for each student.
+//! A quiz for a class: each student gets a variant (their own set of questions), derived from the class seed and their name.
 
 use serde::Serialize;
 use text::escape::quoted;
 use text::number::grouped;
 use text::{tr, trn};
 
-use crate::dice::Dice;
+use crate::rng::Rng;
 use crate::{ClassSeed, ListRules, Question, QuestionKind, QuestionVersion};
 
 /// The most students of a class.
@@ -17,7 +17,7 @@ pub(crate) const QUESTIONS_MAX: usize = 4_000;
 /// Moodle allows 255 characters for the name of a category.
 const TITLE_CHARS_MAX: usize = 100;
 /// The seeds of a class's questions are below this, so that a teacher can type them.
-const SEEDS: u64 = 1_000_000_000;
+const SEED_LIMIT: u64 = 1_000_000_000;
 
 /// What each student of a class gets.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -30,7 +30,7 @@ pub struct ClassPlan {
     pub each: usize,
     /// With the same seed, a student of the same name gets the same questions.
     pub seed: ClassSeed,
-    /// How the list of names was read.
+    /// The rules by which the list of names was parsed.
     pub list_rules: ListRules,
 }
 
@@ -40,7 +40,7 @@ pub struct ClassPlan {
 pub struct Variant {
     /// The student's name, or "Variant 1".
     pub student: String,
-    /// What tells the student from others of that name: their email address, or else their number among them.
+    /// Distinguishes students of the same name: their email address, or else their number among them.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub mark: Option<String>,
     /// The questions.
@@ -48,14 +48,14 @@ pub struct Variant {
 }
 
 impl Variant {
-    /// With the student's email address as the mark, if they need one and have one.
+    /// Replaces the mark, if there is one, with this email address, if there is one.
     #[must_use]
     pub fn with_email(mut self, email: Option<&String>) -> Variant {
         self.mark = self.mark.map(|number| email.cloned().unwrap_or(number));
         self
     }
 
-    /// The student's name on the sheet and in the key.
+    /// The student's name on the sheet and in the answer key.
     pub(crate) fn heading(&self) -> String {
         match &self.mark {
             Some(mark) => format!("{} ({mark})", self.student),
@@ -64,19 +64,19 @@ impl Variant {
     }
 }
 
-/// What stands for the names if there is only a count. Seeds depend on these words, so they are never translated.
+/// Placeholder names for an anonymous class. Seeds depend on them, so they are never translated.
 pub fn numbered(count: usize) -> Vec<String> {
     Vec::from_iter((1..=count).map(|number| format!("Variant {number}")))
 }
 
 impl ClassPlan {
-    /// The title, unless a teacher gives another.
+    /// The default title.
     pub const TITLE: &str = "Replication";
 
-    /// Holds the plan for this many students against the limits.
+    /// Checks the plan against the limits, for this many students.
     ///
     /// # Errors
-    /// What is too much, and what is allowed.
+    /// A message with the limit that is exceeded.
     pub fn check(&self, students: usize) -> Result<(), String> {
         if !(1..=TITLE_CHARS_MAX).contains(&self.title.trim().chars().count()) {
             let title = quoted(&self.title);
@@ -100,37 +100,38 @@ impl ClassPlan {
         Ok(())
     }
 
-    /// What to tell a teacher if the newest version has better questions of these kinds.
+    /// A warning if the seed is of an old version, and the newest one has better questions of these kinds.
     pub fn doubt(&self) -> Option<String> {
         let (old, version) = (self.seed, QuestionVersion::NEWEST);
         let new = ClassSeed { version, ..old };
-        let differs = |kind: &QuestionKind| match kind {
+        let is_outdated = |kind: &QuestionKind| match kind {
             QuestionKind::Consistency | QuestionKind::Promise => old.version < QuestionVersion::Two,
             QuestionKind::Failover => old.version < QuestionVersion::Three,
             _ => false,
         };
-        self.kinds.iter().any(differs).then(|| {
+        self.kinds.iter().any(is_outdated).then(|| {
             tr!("the seed {old} gives the questions of version {version}. For a new quiz, the seed {new} gives fairer ones",
                 version = old.version.number()
             )
         })
     }
 
-    /// The variant of the student at this place. It stays the same if other names come or go.
-    pub fn variant(&self, students: &[String], place: usize) -> Variant {
-        let student = students[place].clone();
-        let namesakes = |among: &[String]| among.iter().filter(|name| **name == student).count();
-        let earlier = namesakes(&students[..place]);
-        let mark = (namesakes(students) > 1).then(|| (earlier + 1).to_string());
-        let who = format!("{earlier} {student}");
+    /// The variant of `students[index]`. Adding or removing other names does not change it.
+    pub fn variant(&self, students: &[String], index: usize) -> Variant {
+        let student = students[index].clone();
+        let count_namesakes =
+            |among: &[String]| among.iter().filter(|name| **name == student).count();
+        // Students of the same name get different questions.
+        let earlier = count_namesakes(&students[..index]);
+        let mark = (count_namesakes(students) > 1).then(|| (earlier + 1).to_string());
         let mut questions: Vec<Question> = Vec::new();
         let ClassSeed { version, number } = self.seed;
         for kind in &self.kinds {
-            let purpose = format!("{}{} {who}", version.prefix(), kind.name());
-            let mut dice = Dice::new(number, &purpose);
+            let purpose = format!("{}{} {earlier} {student}", version.prefix(), kind.name());
+            let mut rng = Rng::new(number, &purpose);
             for _ in 0..self.each {
-                let question = dice.until(|dice| {
-                    let new = Question::new(version, *kind, dice.draw() % SEEDS);
+                let question = rng.retry(|rng| {
+                    let new = Question::new(version, *kind, rng.next_u64() % SEED_LIMIT);
                     let is_new = questions.iter().all(|old| old.facts != new.facts);
                     is_new.then_some(new)
                 });
@@ -146,6 +147,6 @@ impl ClassPlan {
 
     /// The variants of all students.
     pub fn variants(&self, students: &[String]) -> Vec<Variant> {
-        Vec::from_iter((0..students.len()).map(|place| self.variant(students, place)))
+        Vec::from_iter((0..students.len()).map(|index| self.variant(students, index)))
     }
 }

@@ -1,4 +1,5 @@
-//! Questions without end: a kind and a seed give a picture, four choices, the key, and evidence for each choice.
+//! Generates multiple-choice quiz questions. A kind and a seed give a picture, four choices, the key (the index of the correct
+//! choice), and evidence for each choice.
 //!
 //! ```
 //! use questions::{Question, QuestionKind, QuestionVersion};
@@ -8,14 +9,14 @@
 //! println!("{}", question.choices[question.key].words);
 //! ```
 //!
-//! Teachers keep keys and links. So in a [`QuestionVersion`], a seed always gives the same facts, choices and key: the golden
-//! files hold that. The kinds of [`QuestionKind::USUAL`] work out their keys themselves, and tests hold the engine
-//! against their evidence. For the other kinds, the engine plays a story, and tests hold a textbook's rules against its result.
+//! Teachers keep answer keys and links. So within a [`QuestionVersion`], a seed always gives the same facts, choices and key,
+//! which golden files check. The kinds of [`QuestionKind::USUAL`] compute their own keys, and tests check their evidence against
+//! the engine. For the other kinds, the engine simulates a story, and tests check its result against a textbook's rules.
 //!
-//! Each kind draws its key evenly among the choices, and has facts that fit it. So the choices alone tell nothing.
-//! All versions draw facts in the same way. They differ in the sizes, and in which facts fit.
+//! Each kind draws its key uniformly, and has random facts (a history, a set of copies, …) that fit it. So the choices alone
+//! reveal nothing. All versions draw facts in the same way. They differ in the sizes, and in which facts they accept.
 //!
-//! A question's words are in the language in use. Its facts, its proofs, the order of its choices and its key are the same in
+//! A question's texts are in the language in use. Its facts, its proofs, the order of its choices and its key are the same in
 //! every language. The questions of a class, and their files, must be made [`text::language::in_english`].
 
 #![forbid(unsafe_code)]
@@ -23,13 +24,13 @@
 mod address;
 mod chapter;
 mod class;
-mod dice;
 mod drawing;
 pub mod files;
 mod kinds;
 mod names;
 mod progress;
 mod question;
+mod rng;
 mod version;
 
 pub use address::{QuestionAddress, QuestionSeries};
@@ -45,5 +46,5 @@ pub use question::{
 };
 pub use version::{ClassSeed, QuestionVersion};
 
-/// The largest seed: JavaScript can still count it exactly.
+/// The largest seed, which is JavaScript's largest safe integer.
 pub const SEED_MAX: u64 = (1 << 53) - 1;

@@ -1,4 +1,4 @@
-//! What a student has done in Practice, and the text in which a browser keeps it.
+//! A student's progress on the Practice page, and the JSON in which the browser stores it.
 
 use serde_json::{Value as Json, json};
 use text::address::Fragment;
@@ -6,28 +6,29 @@ use text::address::Fragment;
 use crate::kinds::CHOICES;
 use crate::{LessonChapter, QuestionAddress, QuestionSeries};
 
-/// The version of the kept text.
+/// The version of the stored JSON.
 const VERSION: u64 = 1;
 /// A longer text is not ours: scores for all series take less than half of this.
 const BYTES_MAX: usize = 4_096;
 /// How many questions a round has. Most chapters have two templates, so each comes twice.
 pub const ROUND_QUESTIONS: usize = 4;
-/// The next question is chosen among so many seeds.
+/// The next question is chosen among this many seeds.
 const CANDIDATE_SEEDS: usize = 64;
 
 /// The current question, its answer, the round so far, and a score for each series.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct PracticeProgress {
     address: QuestionAddress,
+    /// The first choice, which is scored, and the latest one, whose evidence is shown.
     chosen: Option<(usize, usize)>,
-    /// The seed of each question that this round has left behind, and whether its answer was right.
+    /// The seed of each finished question of this round, and whether its answer was right.
     round: Vec<(u64, bool)>,
-    /// Each with its right answers, and all its answers.
+    /// Each series, with its numbers of right answers and of all answers.
     scores: Vec<(QuestionSeries, u32, u32)>,
 }
 
 impl PracticeProgress {
-    /// A newcomer, at the first chapter.
+    /// No progress yet, at the first chapter.
     pub fn new(seed: u64) -> PracticeProgress {
         let series = QuestionSeries::Chapter(LessonChapter::FIRST);
         PracticeProgress {
@@ -43,41 +44,43 @@ impl PracticeProgress {
 
     /// Reads [`PracticeProgress::text`]. `None` if it is damaged, too long, or of another version.
     pub fn read(text: &str) -> Option<PracticeProgress> {
-        let text = Some(text).filter(|text| text.len() <= BYTES_MAX)?;
-        let kept = serde_json::from_str(text)
-            .ok()
-            .filter(|it: &Json| it["version"] == VERSION)?;
+        if text.len() > BYTES_MAX {
+            return None;
+        }
+        let stored: Json = serde_json::from_str(text).ok()?;
+        if stored["version"] != VERSION {
+            return None;
+        }
         let pair = |json: &Json| {
-            let number = |place: usize| u32::try_from(json[place].as_u64()?).ok();
+            let number = |index: usize| u32::try_from(json[index].as_u64()?).ok();
             number(0).zip(number(1))
         };
         let scores = QuestionSeries::all().filter_map(|series| {
-            let (right, answered) = pair(&kept["scores"][series.to_string()])?;
+            let (right, answered) = pair(&stored["scores"][series.to_string()])?;
             (right <= answered).then_some((series, right, answered))
         });
-        let chosen = pair(&kept["chosen"]).map(|(first, shown)| (first as usize, shown as usize));
-        let round = serde_json::from_value::<Vec<(u64, bool)>>(kept["round"].clone()).ok();
+        let chosen = pair(&stored["chosen"]).map(|(first, shown)| (first as usize, shown as usize));
+        let round = serde_json::from_value::<Vec<(u64, bool)>>(stored["round"].clone()).ok();
+        let round = round.filter(|round| round.len() <= ROUND_QUESTIONS);
         Some(PracticeProgress {
-            address: QuestionAddress::read(kept["address"].as_str()?, 0).ok()?,
+            address: QuestionAddress::read(stored["address"].as_str()?, 0).ok()?,
             chosen: chosen.filter(|(first, shown)| *first.max(shown) < CHOICES),
-            round: round
-                .filter(|round| round.len() <= ROUND_QUESTIONS)
-                .unwrap_or_default(),
+            round: round.unwrap_or_default(),
             scores: scores.collect(),
         })
     }
 
-    /// One line of JSON, for the browser to keep.
+    /// One line of JSON, for the browser to store.
     pub fn text(&self) -> String {
         let scores = self.scores.iter();
         let scores =
             scores.map(|(series, right, answered)| (series.to_string(), json!([right, answered])));
         let (address, scores) = (self.address.to_string(), Json::from_iter(scores));
-        let mut kept = json!({ "version": VERSION, "address": address, "chosen": self.chosen, "scores": scores });
+        let mut stored = json!({ "version": VERSION, "address": address, "chosen": self.chosen, "scores": scores });
         if !self.round.is_empty() {
-            kept["round"] = json!(self.round);
+            stored["round"] = json!(self.round);
         }
-        kept.to_string()
+        stored.to_string()
     }
 
     /// The current question.
@@ -90,9 +93,9 @@ impl PracticeProgress {
         self.chosen
     }
 
-    /// The right answers in a series, and all its answers.
+    /// The numbers of right answers and of all answers in a series.
     pub fn score(&self, series: QuestionSeries) -> (u32, u32) {
-        let found = self.scores.iter().find(|(of, ..)| *of == series);
+        let found = self.scores.iter().find(|(scored, ..)| *scored == series);
         found.map_or((0, 0), |(_, right, answered)| (*right, *answered))
     }
 
@@ -107,7 +110,7 @@ impl PracticeProgress {
         (self.round.len() == ROUND_QUESTIONS).then_some(right)
     }
 
-    /// In a new round that begins at this address. At the current address, nothing changes.
+    /// Begins a new round at this address, unless it is the current one.
     #[must_use]
     pub fn at(mut self, address: QuestionAddress) -> PracticeProgress {
         if address != self.address {
@@ -118,24 +121,24 @@ impl PracticeProgress {
         self
     }
 
-    /// Where a link leads. One that names only a series goes on with the open round of that series, or else starts at `seed`.
+    /// The address that a link leads to. A link with only a series continues its open round, or else starts at `seed`.
     ///
     /// # Errors
     /// As [`QuestionAddress::read`].
     pub fn address_for(&self, link: &Fragment, seed: u64) -> Result<QuestionAddress, String> {
-        let asked = QuestionAddress::read(link.as_str(), seed)?;
+        let linked = QuestionAddress::read(link.as_str(), seed)?;
         let is_series = link
             .own_parts()
             .all(|(name, _)| matches!(name, "chapter" | "kind"));
-        let is_open = is_series && asked.series == self.address.series && self.result().is_none();
+        let is_open = is_series && linked.series == self.address.series && self.result().is_none();
         Ok(if is_open || !link.has_own_parts() {
             self.address
         } else {
-            asked
+            linked
         })
     }
 
-    /// After an answered question with this key: at the round's next question, or at its result.
+    /// Moves to the round's next question or its result, if the current question is answered. `key` is the correct choice.
     #[must_use]
     pub fn advancing(mut self, key: usize) -> PracticeProgress {
         let (Some((first, _)), None) = (self.chosen, self.result()) else {
@@ -152,58 +155,46 @@ impl PracticeProgress {
     /// The nearest later question whose template is new to this round, or else was asked longest ago. A chapter that has
     /// only one template takes turns with the chapter before it.
     fn next_address(&self) -> QuestionAddress {
-        let template = |seed| {
-            QuestionAddress {
-                seed,
-                ..self.address.next()
-            }
-            .template()
-        };
+        let next = self.address.next();
+        let template = |seed| QuestionAddress { seed, ..next }.template();
         let asked = Vec::from_iter(self.round.iter().map(|(seed, _)| template(*seed)));
-        let own = std::iter::successors(Some(self.address.next()), |address| Some(address.next()))
+        let best = std::iter::successors(Some(next), |address| Some(address.next()))
             .take(CANDIDATE_SEEDS)
             .min_by_key(|address| asked.iter().rposition(|old| *old == address.template()))
             .expect("there are candidates");
-        let has_previous = own
-            .series
-            .chapter()
-            .and_then(LessonChapter::previous)
-            .is_some();
+        let has_previous = best.series.previous_chapter().is_some();
         QuestionAddress {
-            is_review: has_previous && own.template() == self.address.template(),
-            ..own
+            is_review: has_previous && best.template() == self.address.template(),
+            ..best
         }
     }
 
-    /// After a choice. Only the first one for a question counts.
+    /// Records a choice. Only the first one for a question is scored. `key` is the correct choice.
     #[must_use]
     pub fn choosing(mut self, choice: usize, key: usize) -> PracticeProgress {
         if self.chosen.is_none() {
             let series = self.address.series;
             let (right, answered) = self.score(series);
-            self.set(
-                series,
-                right.saturating_add(u32::from(choice == key)),
-                answered.saturating_add(1),
-            );
+            let right = right.saturating_add(u32::from(choice == key));
+            self.set_score(series, right, answered.saturating_add(1));
         }
         self.chosen = Some((self.chosen.map_or(choice, |(first, _)| first), choice));
         self
     }
 
-    /// With the scores in which another tab has got further.
+    /// Takes over each score in which another tab has more answers.
     #[must_use]
     pub fn joined(mut self, other: &PracticeProgress) -> PracticeProgress {
         for (series, right, answered) in &other.scores {
             if *answered > self.score(*series).1 {
-                self.set(*series, *right, *answered);
+                self.set_score(*series, *right, *answered);
             }
         }
         self
     }
 
-    fn set(&mut self, series: QuestionSeries, right: u32, answered: u32) {
-        self.scores.retain(|(of, ..)| *of != series);
+    fn set_score(&mut self, series: QuestionSeries, right: u32, answered: u32) {
+        self.scores.retain(|(scored, ..)| *scored != series);
         self.scores.push((series, right, answered));
     }
 }

@@ -1,15 +1,15 @@
-//! A question, as plain data.
+//! A generated question as plain data: its kind, its choices, and the evidence for each choice.
 
 use serde::{Serialize, Serializer};
 use text::language::{sentences, tr_in};
 use text::{msg, tr};
 
-use crate::dice::Dice;
 use crate::drawing::Illustration;
 use crate::kinds::played::{
     QuestionSubject, catch_up, conflict, done, failover, lag, repair, session, survival,
 };
 use crate::kinds::{Facts, consistency, promise, quorum, read};
+use crate::rng::Rng;
 use crate::{Paragraph, QuestionVersion};
 
 /// What a question is about.
@@ -91,12 +91,12 @@ impl QuestionKind {
         QuestionKind::Promise,
     ];
 
-    /// Its name in addresses, options and JSON.
+    /// The name in URLs, options and JSON.
     pub fn name(self) -> &'static str {
         NAMES[self as usize].0
     }
 
-    /// What people call it.
+    /// The translated title.
     pub fn title(self) -> &'static str {
         tr_in("kind of question", NAMES[self as usize].1)
     }
@@ -108,16 +108,16 @@ impl QuestionKind {
             .find(|kind| kind.name() == name)
     }
 
-    /// The template of its question for this seed. Unlike the question, it needs no simulation.
+    /// The template of the question for this seed. Unlike the question, it needs no simulation.
     pub(crate) fn template(self, version: QuestionVersion, seed: u64) -> QuestionTemplate {
-        let dice = &mut Dice::new(seed, self.name());
+        let rng = &mut Rng::new(seed, self.name());
         let form = self
             .subject(version)
-            .map_or(0, |subject| subject.draw_form(dice));
+            .map_or(0, |subject| subject.draw_form(rng));
         QuestionTemplate { kind: self, form }
     }
 
-    /// Its forms, if the engine gives its key.
+    /// The forms of this kind, if its answer comes from a simulation.
     fn subject(self, version: QuestionVersion) -> Option<QuestionSubject> {
         match self {
             QuestionKind::Read
@@ -155,9 +155,9 @@ impl Serialize for QuestionKind {
 /// A question with exactly one right choice.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct Question {
-    /// What it is about.
+    /// The topic.
     pub kind: QuestionKind,
-    /// What it is made from.
+    /// The seed that it was generated from.
     pub seed: u64,
     /// The question itself.
     pub ask: &'static str,
@@ -165,13 +165,13 @@ pub struct Question {
     pub given: String,
     /// What the picture shows, for programs.
     pub facts: Facts,
-    /// The picture. It does not give the key away.
+    /// The picture, which does not reveal the answer.
     pub picture: Illustration,
     /// The choices.
     pub choices: Vec<AnswerChoice>,
-    /// The place of the right choice, from 0.
+    /// The index of the correct choice.
     pub key: usize,
-    /// What its words mean. They are the same for all questions of a kind and version, so they tell no answer.
+    /// The definitions of the terms. All questions of a kind and version have the same, so they reveal no answer.
     pub terms: &'static [DefinedTerm],
 }
 
@@ -181,7 +181,7 @@ pub struct Question {
 pub struct DefinedTerm {
     /// The term.
     pub name: &'static str,
-    /// Its definition.
+    /// The definition.
     pub means: &'static str,
 }
 
@@ -196,7 +196,7 @@ impl DefinedTerm {
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[non_exhaustive]
 pub struct AnswerChoice {
-    /// What it says.
+    /// The text of the choice.
     pub words: String,
     /// Why it is wrong, or right.
     pub evidence: Evidence,
@@ -215,17 +215,17 @@ pub struct Evidence {
     /// The question's picture, perhaps with marks, if the reason needs a picture of its own beside that.
     #[serde(skip)]
     pub asked: Option<Illustration>,
-    /// Where the lessons teach it.
+    /// The paragraph of the lessons that explains this.
     #[serde(skip)]
     pub lesson: Paragraph,
 }
 
-/// What a program can check. Numbers are places in the question's list of operations or copies, from 0.
+/// Evidence that a program can check. Numbers are indices into the question's list of operations or copies.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[serde(rename_all = "snake_case")]
 #[non_exhaustive]
 pub enum Witness {
-    /// A run, in the text form. It is English in every language.
+    /// A scenario in the text form, always in English.
     Run(String),
     /// An order that explains a history, or one for each person who reads.
     Orders(Vec<Vec<usize>>),
@@ -234,19 +234,18 @@ pub enum Witness {
 }
 
 impl Question {
-    /// The question of this version, kind and seed.
+    /// Generates the question of this version, kind and seed.
     pub fn new(version: QuestionVersion, kind: QuestionKind, seed: u64) -> Question {
-        let dice = &mut Dice::new(seed, kind.name());
+        let rng = &mut Rng::new(seed, kind.name());
         match kind {
-            QuestionKind::Read => read::question(seed, dice),
-            QuestionKind::Consistency => consistency::question(version, seed, dice),
-            QuestionKind::Quorum => quorum::question(seed, dice),
-            QuestionKind::Promise => promise::question(version, seed, dice),
+            QuestionKind::Read => read::question(seed, rng),
+            QuestionKind::Consistency => consistency::question(version, seed, rng),
+            QuestionKind::Quorum => quorum::question(seed, rng),
+            QuestionKind::Promise => promise::question(version, seed, rng),
             _ => {
-                let subject = kind
-                    .subject(version)
-                    .expect("the engine plays all other kinds");
-                subject.question(kind, seed, dice)
+                let subject = kind.subject(version);
+                let subject = subject.expect("the engine plays all other kinds");
+                subject.question(kind, seed, rng)
             }
         }
     }

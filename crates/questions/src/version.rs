@@ -20,21 +20,21 @@ pub enum QuestionVersion {
 }
 
 impl QuestionVersion {
-    /// All of them, from the oldest.
+    /// All versions, from the oldest.
     pub const ALL: [QuestionVersion; 3] = [
         QuestionVersion::One,
         QuestionVersion::Two,
         QuestionVersion::Three,
     ];
-    /// The one for new questions.
+    /// The version for new questions.
     pub const NEWEST: QuestionVersion = QuestionVersion::Three;
 
-    /// Its number in addresses and files.
+    /// The number in URLs and files.
     pub fn number(self) -> u32 {
         self as u32
     }
 
-    /// What the seed of a class begins with.
+    /// The prefix of a [`ClassSeed`] of this version.
     pub(crate) fn prefix(self) -> &'static str {
         match self {
             QuestionVersion::One => "",
@@ -55,7 +55,7 @@ pub struct ClassSeed {
 }
 
 impl FromStr for ClassSeed {
-    /// What is allowed.
+    /// A description of the allowed values.
     type Err = String;
 
     fn from_str(text: &str) -> Result<ClassSeed, String> {

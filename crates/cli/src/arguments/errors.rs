@@ -1,4 +1,4 @@
-//! Wrong arguments, in the form of all our errors: one sentence with the place, the value and what is allowed.
+//! Rewrites clap's errors in the form of all our errors: one sentence with the option, the value and what is allowed.
 //!
 //! clap's own messages have several lines, and print what the user typed without escaping it.
 
@@ -10,7 +10,7 @@ use clap::error::{ContextKind, ContextValue, ErrorKind};
 use super::NoCommand;
 use text::suggestion::did_you_mean;
 
-/// An error with a sentence of our own, for the places where clap wants one of its errors.
+/// A clap error that carries a sentence of our own.
 pub fn refusal(sentence: String) -> clap::Error {
     let mut error = clap::Error::new(ErrorKind::ValueValidation);
     error.insert(ContextKind::Custom, ContextValue::String(sentence));
@@ -27,7 +27,7 @@ pub fn missing(options: &str) -> clap::Error {
     error
 }
 
-/// `first` is the first word on the command line.
+/// Converts a clap error. `first` is the first argument, which may name a subcommand.
 pub fn explain(error: clap::Error, root: &clap::Command, first: Option<&OsString>) -> NoCommand {
     let texts = |kind| match error.get(kind) {
         Some(ContextValue::String(text)) => vec![text.clone()],
@@ -36,18 +36,17 @@ pub fn explain(error: clap::Error, root: &clap::Command, first: Option<&OsString
     };
     let text = |kind| texts(kind).into_iter().next().unwrap_or_default();
     // clap writes `--seed <S>` and `<FILE>...`.
-    let name = |kind| {
+    let arg_name = |kind| {
         let usage = text(kind);
         let name = usage.split(' ').next().unwrap_or_default();
         name.trim_matches(['<', '>', '.']).to_owned()
     };
-    let command = first.and_then(|name| root.find_subcommand(name));
-    let place = command.unwrap_or(root).get_name();
-    let (option, value) = (
-        name(ContextKind::InvalidArg),
-        text(ContextKind::InvalidValue),
-    );
-    let example = example(place).map(|words| format!(", as in `replicascope {place} {words}`"));
+    let subcommand = first.and_then(|name| root.find_subcommand(name));
+    let command = subcommand.unwrap_or(root);
+    let name = command.get_name();
+    let option = arg_name(ContextKind::InvalidArg);
+    let value = text(ContextKind::InvalidValue);
+    let example = example(name).map(|args| format!(", as in `replicascope {name} {args}`"));
     let example = example.unwrap_or_default();
     NoCommand::Refused(match error.kind() {
         _ if error.get(ContextKind::Custom).is_some() => text(ContextKind::Custom),
@@ -56,26 +55,26 @@ pub fn explain(error: clap::Error, root: &clap::Command, first: Option<&OsString
         | ErrorKind::DisplayHelpOnMissingArgumentOrSubcommand => return NoCommand::Help(error),
         ErrorKind::InvalidSubcommand => {
             let given = text(ContextKind::InvalidSubcommand);
-            let commands: Vec<&str> = root.get_subcommands().map(|it| it.get_name()).collect();
-            let allowed = one_of(&given, &commands);
+            let commands: Vec<&str> = root.get_subcommands().map(|sub| sub.get_name()).collect();
+            let allowed = list_with_hint(&given, &commands);
             format!("{given:?} is not a command; allowed: {allowed}")
         }
         ErrorKind::UnknownArgument => match text(ContextKind::InvalidArg) {
             given if given.starts_with('-') && given != "-" => {
-                let options = command.unwrap_or(root).get_arguments();
+                let options = command.get_arguments();
                 let options = options.filter(|arg| !arg.is_hide_set());
                 let options = options.filter_map(|arg| Some(format!("--{}", arg.get_long()?)));
-                let allowed = one_of(&given, &options.collect::<Vec<_>>());
-                format!("{given:?} is not an option of {place}; allowed: {allowed}")
+                let allowed = list_with_hint(&given, &options.collect::<Vec<_>>());
+                format!("{given:?} is not an option of {name}; allowed: {allowed}")
             }
-            given => format!("{place}: {given:?} is one argument too many"),
+            given => format!("{name}: {given:?} is one argument too many"),
         },
         ErrorKind::InvalidValue => match texts(ContextKind::ValidValue) {
             names if names.is_empty() => format!("{option} needs a value"),
             names if value.is_empty() => format!("{option} needs a value: {}", names.join(", ")),
             names => format!(
                 "{option}: {value:?} is not allowed: {}",
-                one_of(&value, &names)
+                list_with_hint(&value, &names)
             ),
         },
         ErrorKind::ValueValidation => {
@@ -87,15 +86,15 @@ pub fn explain(error: clap::Error, root: &clap::Command, first: Option<&OsString
         }
         ErrorKind::MissingRequiredArgument => match text(ContextKind::InvalidArg) {
             usage if usage.starts_with('-') => {
-                format!("{place} needs {}{example}", usage.replace(['<', '>'], ""))
+                format!("{name} needs {}{example}", usage.replace(['<', '>'], ""))
             }
-            _ => format!("{place} needs a {option}{example}"),
+            _ => format!("{name} needs a {option}{example}"),
         },
-        ErrorKind::ArgumentConflict => match name(ContextKind::PriorArg) {
+        ErrorKind::ArgumentConflict => match arg_name(ContextKind::PriorArg) {
             other if other == option => format!("{option} is given twice"),
             other => format!("{option} can't be used with {other}: leave out one of the two"),
         },
-        other => format!("{place}: {other}"),
+        other => format!("{name}: {other}"),
     })
 }
 
@@ -116,7 +115,8 @@ fn example(command: &str) -> Option<&'static str> {
     })
 }
 
-fn one_of(given: &str, allowed: &[impl AsRef<str>]) -> String {
+/// The allowed names, with a "did you mean" if one is close.
+fn list_with_hint(given: &str, allowed: &[impl AsRef<str>]) -> String {
     let names: Vec<&str> = allowed.iter().map(AsRef::as_ref).collect();
     names.join(", ") + &did_you_mean(given, &names)
 }

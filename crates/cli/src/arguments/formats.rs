@@ -1,4 +1,4 @@
-//! The formats of each command.
+//! The output formats that each command offers with `--format`, with their file extensions and help texts.
 
 use exports::Format;
 
@@ -7,13 +7,13 @@ use super::output::{Formats, JSON, NamedFormat, TEXT};
 fn named<F>(
     format: F,
     name: &'static str,
-    endings: &[&'static str],
+    extensions: &[&'static str],
     help: &'static str,
 ) -> NamedFormat<F> {
     NamedFormat {
         format,
         name,
-        endings: endings.to_vec(),
+        extensions: extensions.to_vec(),
         help,
     }
 }
@@ -26,7 +26,7 @@ fn json<F>(format: F) -> NamedFormat<F> {
     named(format, JSON, &["json"], "One JSON object")
 }
 
-/// A command that has nothing to choose, and whose file may have any name.
+/// For a command that has only one format, and whose output file may have any name.
 impl Formats for () {
     fn all() -> Vec<NamedFormat<Self>> {
         vec![named((), TEXT, &[], "")]
@@ -92,19 +92,16 @@ pub enum SurveyFormat {
 
 impl Formats for SurveyFormat {
     fn all() -> Vec<NamedFormat<Self>> {
-        let (whole, table) = (
-            "One JSON object, which `merge` can read",
-            "One row per metric",
-        );
+        let json_help = "One JSON object, which `merge` can read";
         vec![
             text(Self::Text),
-            named(Self::Json, JSON, &["json"], whole),
-            named(Self::Csv, "csv", &["csv"], table),
+            named(Self::Json, JSON, &["json"], json_help),
+            named(Self::Csv, "csv", &["csv"], "One row per metric"),
         ]
     }
 }
 
-/// The format of a search's answer. The file gets the run that was found, so its ending says nothing about the answer.
+/// The format of `explore`'s report. Its `--output` file gets the run that was found, so the extension says nothing about this.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum AnswerFormat {
     Text,
@@ -166,13 +163,13 @@ pub enum CatalogueFormat {
 
 impl Formats for CatalogueFormat {
     fn all() -> Vec<NamedFormat<Self>> {
-        let po = "All current messages, for translation tools";
+        let po_help = "All current messages, for translation tools";
         vec![
             NamedFormat {
                 help: "What is missing or unused",
                 ..text(Self::Text)
             },
-            named(Self::Po, "po", &["po"], po),
+            named(Self::Po, "po", &["po"], po_help),
             named(Self::Json, JSON, &["json"], "The catalogue for the site"),
         ]
     }

@@ -1,6 +1,6 @@
-//! The commands and their options.
+//! The command line, as clap types: all commands and their options.
 //!
-//! The comments on them are for users: `--help`, the man page and `docs/reference/commands.md` are made from them.
+//! The doc comments on these types are for users: `--help`, the man page and `docs/reference/commands.md` are generated from them.
 
 mod errors;
 pub mod formats;
@@ -26,24 +26,24 @@ use replication::scenario::pg_stat_replication::round_trip_us;
 use replication::survey::Asked;
 use serde_json::Value as Json;
 
-use crate::commands::survey::precision::Precision;
 use formats::{AnswerFormat, CatalogueFormat, ReportFormat, RunFormat, SurveyFormat, TextOnly};
 use output::{Output, TEXT};
-pub use values::{ALL_PROMISES, Shard, TWO_LEADERS};
+pub use values::{ALL_PROMISES, Precision, Shard, TWO_LEADERS};
 use values::{ExpectedNames, change, expected, seed_range, up_to};
 
-/// The longest time for which timers go off in a search.
+/// The largest value of `--timers-ms`.
 pub const TIMERS_MS_MAX: u64 = 60_000;
 
-/// How many seeds `run` takes at most.
+/// The most seeds of `run`.
 const SEEDS_MAX: u64 = 1_000_000;
-/// How many seeds `survey` takes at most. With shards, this is the sum.
-const SURVEYED_MAX: u64 = 1_000_000_000;
-/// How many scenarios are surveyed side by side.
+/// The most seeds of `survey`, over all shards.
+const SURVEY_SEEDS_MAX: u64 = 1_000_000_000;
+/// The most scenarios in one survey.
 const SURVEYS_MAX: usize = 20;
-/// How many faults of a kind a search can have.
+/// The most faults of each kind in a search.
 const FAULTS_MAX: u8 = 9;
 
+// Help texts that several commands share.
 const FILE: &str = "A scenario in JSON or the text form, the name of a story, a URL of the playground, or - for standard input";
 const FILES: &str = "Scenarios in JSON or the text form, names of stories, URLs of the playground, or - for standard input";
 const SEED: &str = "Override the scenario's seed";
@@ -52,7 +52,7 @@ const SET: &str = "Set the field at a JSON pointer to a JSON value or string, as
 const FOUND_RUN: &str = "Save the shortest run found, if any, as a JSON scenario. Requires `--promise` or `--pick`. The \
     report is still printed; with -, it goes to standard error and the run to standard output";
 
-/// What applies to all commands. `--help` prints it after their list.
+/// The notes that `--help` prints after the list of commands.
 const NOTES: &str = "\
 To begin, try `replicascope run double-transfer`. A story is an example scenario; `replicascope stories` lists the \
 built-in ones. A file of the same name takes precedence.
@@ -230,14 +230,14 @@ pub struct RunArguments {
     pub output: Output<RunFormat>,
 }
 
-/// Under which seeds a scenario runs.
+/// The seeds to run a scenario with.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum SeedChoice {
-    /// The scenario's own.
+    /// The scenario's own seed.
     Own,
-    /// This one.
+    /// From `--seed`.
     One(u64),
-    /// All of these.
+    /// From `--seeds`.
     Each(Range<u64>),
 }
 
@@ -268,7 +268,7 @@ pub struct SurveyArguments {
     #[arg(value_name = "FILE", required = true, help = FILES, value_hint = FilePath)]
     pub files: Vec<OsString>,
     /// Run seeds A to B-1, at most 1,000,000,000. With `--precision`, a limit that defaults to 0..100000
-    #[arg(long, value_name = "A..B", default_value = "0..1000", value_parser = seed_range(SURVEYED_MAX))]
+    #[arg(long, value_name = "A..B", default_value = "0..1000", value_parser = seed_range(SURVEY_SEEDS_MAX))]
     #[arg(default_value_if("precision", ArgPredicate::IsPresent, "0..100000"))]
     pub seeds: Range<u64>,
     /// Measure only these metrics, which is faster: `stale_reads`, `latencies` (and failed operations), `lost_writes`,
@@ -359,29 +359,28 @@ impl ExploreArguments {
     }
 
     fn check(&self) -> Result<(), String> {
-        let (writes, picks) = (self.output.path.is_some(), self.pick.is_some());
-        Err(match self.results {
-            true if self.sought.is_some() => {
-                "--results lists what can happen under any promise: leave out --promise"
-            }
-            _ if picks && !(self.results && writes) => {
-                "--pick chooses a run to save: it needs --results and --output"
-            }
-            _ if self.pick == Some(0) => "--pick: 0 is not allowed: the number of a result, from 1",
-            true if writes && !picks => "--output saves one run: it needs --pick",
-            false if writes && self.sought.is_none() => {
-                "--output saves one run: it needs --promise"
-            }
-            _ => return Ok(()),
-        }
-        .to_owned())
+        let (saves, picks) = (self.output.path.is_some(), self.pick.is_some());
+        let error = if self.results && self.sought.is_some() {
+            "--results lists what can happen under any promise: leave out --promise"
+        } else if picks && !(self.results && saves) {
+            "--pick chooses a run to save: it needs --results and --output"
+        } else if self.pick == Some(0) {
+            "--pick: 0 is not allowed: the number of a result, from 1"
+        } else if self.results && saves && !picks {
+            "--output saves one run: it needs --pick"
+        } else if !self.results && saves && self.sought.is_none() {
+            "--output saves one run: it needs --promise"
+        } else {
+            return Ok(());
+        };
+        Err(error.to_owned())
     }
 
-    /// How far to search in a scenario that has this seed.
-    pub fn bounds(&self, own_seed: u64) -> Bounds {
+    /// The bounds of the search. `default_seed` applies without `--seed`.
+    pub fn bounds(&self, default_seed: u64) -> Bounds {
         let mut bounds = Bounds {
             time_us: self.timers_ms * 1000,
-            seed: self.seed.unwrap_or(own_seed),
+            seed: self.seed.unwrap_or(default_seed),
             states: self.max_states.max(1),
             ..Bounds::default()
         };
@@ -448,7 +447,7 @@ pub struct LagArguments {
     pub output: Output<ReportFormat>,
 }
 
-/// Why there is no command to carry out.
+/// Why parsing gave no command to run.
 #[derive(Debug)]
 pub enum NoCommand {
     /// The help or the version is to be printed.
@@ -467,46 +466,50 @@ pub fn definition() -> clap::Command {
     CliCommand::command().mut_subcommands(|command| command.mut_args(any_value))
 }
 
-/// Reads the words that follow the program's name.
-pub fn read(mut words: Vec<OsString>) -> Result<CliCommand, NoCommand> {
-    respell(&mut words);
+/// Parses the arguments that follow the program's name.
+pub fn read(mut args: Vec<OsString>) -> Result<CliCommand, NoCommand> {
+    normalise(&mut args);
     let mut definition = definition().no_binary_name(true);
-    let matches = definition.try_get_matches_from_mut(&words);
+    let matches = definition.try_get_matches_from_mut(&args);
     let command = matches.and_then(|matches| CliCommand::from_arg_matches(&matches));
-    let command = command.map_err(|error| errors::explain(error, &definition, words.first()))?;
+    let command = command.map_err(|error| errors::explain(error, &definition, args.first()))?;
     check(&command).map_err(NoCommand::Refused)?;
     Ok(command)
 }
 
 /// Rewrites two spellings that clap does not know: `-- COMMAND`, and `history --expect NAME NAME`, which FILE may follow.
-fn respell(words: &mut [OsString]) {
-    if words.len() > 1 && words[0] == "--" {
-        words.swap(0, 1);
+fn normalise(args: &mut [OsString]) {
+    if args.len() > 1 && args[0] == "--" {
+        args.swap(0, 1);
     }
-    if words.first().is_none_or(|command| command != "history") {
+    if args.first().is_none_or(|command| command != "history") {
         return;
     }
-    let (mut has_file, mut list) = (false, None);
-    let mut rest = words[1..].iter_mut().take_while(|word| *word != "--");
-    while let Some(word) = rest.next() {
-        let text = word.to_string_lossy().into_owned();
+    let (mut has_file, mut list_option) = (false, None);
+    let mut rest = args[1..].iter_mut().take_while(|arg| *arg != "--");
+    while let Some(arg) = rest.next() {
+        let text = arg.to_string_lossy().into_owned();
         if text.starts_with('-') && text != "-" {
             let name = text.split('=').next();
-            list = ["--expect", "--promise"]
+            list_option = ["--expect", "--promise"]
                 .into_iter()
-                .find(|it| name == Some(it));
-            if list == Some(&text) || ["--effort", "--format", "--output", "-o"].contains(&&*text) {
+                .find(|option| name == Some(option));
+            if list_option == Some(&text)
+                || ["--effort", "--format", "--output", "-o"].contains(&&*text)
+            {
                 rest.next();
             }
-        } else if let Some(list) = list.filter(|_| has_file || expected(&text).is_ok()) {
-            *word = format!("{list}={text}").into();
+        } else if let Some(list_option) = list_option
+            && (has_file || expected(&text).is_ok())
+        {
+            *arg = format!("{list_option}={text}").into();
         } else {
-            (has_file, list) = (true, None);
+            (has_file, list_option) = (true, None);
         }
     }
 }
 
-/// The rules across options that need a sentence of their own.
+/// Checks the rules across options that need an error message of their own.
 fn check(command: &CliCommand) -> Result<(), String> {
     match command {
         CliCommand::Run(run) => run.check(),

@@ -1,4 +1,5 @@
-//! `--format`, `--json` and `--output`, which mean the same in each command. [`super::formats`] says which formats a command has.
+//! The options `--format`, `--json` and `--output`, as one group that each command flattens into its clap arguments.
+//! [`super::formats`] says which formats a command has.
 
 use std::path::{Path, PathBuf};
 
@@ -8,7 +9,7 @@ use text::language::either;
 
 use super::errors::{missing, refusal};
 
-/// The name of the format that a command uses if nothing asks for another.
+/// The name of the default format.
 pub const TEXT: &str = "text";
 /// The name of the format that also has a flag of its own.
 pub const JSON: &str = "json";
@@ -18,16 +19,16 @@ pub trait Formats: Copy {
     fn all() -> Vec<NamedFormat<Self>>;
 }
 
-/// A format, with what users see of it.
+/// A format, with its name and help text on the command line.
 pub struct NamedFormat<F> {
     pub format: F,
     pub name: &'static str,
-    /// The endings of its files. If no format of a command has any, the name of the file says nothing.
-    pub endings: Vec<&'static str>,
+    /// If no format of a command has extensions, the file's name does not affect the format.
+    pub extensions: Vec<&'static str>,
     pub help: &'static str,
 }
 
-/// In which format a result is wanted, and where.
+/// The parsed options: the format of a result, and where it goes.
 #[derive(Debug, PartialEq)]
 pub struct Output<F> {
     pub format: F,
@@ -35,7 +36,7 @@ pub struct Output<F> {
     pub path: Option<PathBuf>,
 }
 
-/// The same for a command that can write several files at once. There is at least one.
+/// The outputs of a command that can write several files at once. There is at least one.
 #[derive(Debug, PartialEq)]
 pub struct Outputs<F>(pub Vec<Output<F>>);
 
@@ -56,22 +57,23 @@ impl<F: Formats> Args for Output<F> {
         if all.len() == 1 {
             return command.arg(output.help(help));
         }
-        let values = all.iter().map(|it| {
-            PossibleValue::new(it.name).help(if it.endings.is_empty() {
-                it.help.to_owned()
+        let values = all.iter().map(|format| {
+            PossibleValue::new(format.name).help(if format.extensions.is_empty() {
+                format.help.to_owned()
             } else {
-                format!("{}; {}", it.help, endings([it]))
+                format!("{}; {}", format.help, list_extensions([format]))
             })
         });
-        let by_ending = all.iter().any(|it| !it.endings.is_empty());
-        let default = match (by_ending, all.iter().any(|it| it.name == TEXT)) {
-            (true, true) => "from the file extension, or `text`",
-            (true, false) => "from the file extension",
-            (false, _) => "`text`",
+        let default = if all.iter().all(|format| format.extensions.is_empty()) {
+            "`text`"
+        } else if all.iter().any(|format| format.name == TEXT) {
+            "from the file extension, or `text`"
+        } else {
+            "from the file extension"
         };
         let format = Arg::new("format").long("format").value_name("FORMAT");
         let format = format.value_parser(PossibleValuesParser::new(values));
-        let json = all.iter().any(|it| it.name == JSON).then(|| {
+        let json = all.iter().any(|format| format.name == JSON).then(|| {
             let flag = Arg::new(JSON).long(JSON).action(ArgAction::SetTrue);
             flag.overrides_with(JSON)
                 .conflicts_with("format")
@@ -101,7 +103,7 @@ impl<F: Formats> Args for Outputs<F> {
 
 impl<F: Formats> FromArgMatches for Output<F> {
     fn from_arg_matches(matches: &ArgMatches) -> Result<Self, clap::Error> {
-        output(matches, matches.get_one("output"))
+        parse_output(matches, matches.get_one("output"))
     }
 
     fn update_from_arg_matches(&mut self, matches: &ArgMatches) -> Result<(), clap::Error> {
@@ -113,7 +115,7 @@ impl<F: Formats> FromArgMatches for Outputs<F> {
     fn from_arg_matches(matches: &ArgMatches) -> Result<Self, clap::Error> {
         let paths = matches.get_many("output");
         let paths = paths.map_or(vec![None], |paths| paths.map(Some).collect());
-        let outputs = paths.into_iter().map(|path| output(matches, path));
+        let outputs = paths.into_iter().map(|path| parse_output(matches, path));
         outputs.collect::<Result<_, _>>().map(Outputs)
     }
 
@@ -122,11 +124,11 @@ impl<F: Formats> FromArgMatches for Outputs<F> {
     }
 }
 
-fn output<F: Formats>(
+fn parse_output<F: Formats>(
     matches: &ArgMatches,
     path: Option<&PathBuf>,
 ) -> Result<Output<F>, clap::Error> {
-    let format = choose(&F::all(), named(matches), path);
+    let format = choose(&F::all(), requested_name(matches), path);
     let format = format.map_err(|allowed| match path {
         Some(path) => refusal(format!("--output: {path:?} is not allowed: {allowed}")),
         None => missing("--output or --format"),
@@ -135,54 +137,59 @@ fn output<F: Formats>(
     Ok(Output { format, path })
 }
 
-/// The name of the format that an option asks for.
-fn named(matches: &ArgMatches) -> Option<&str> {
+/// The name of the format that `--json` or `--format` asks for.
+fn requested_name(matches: &ArgMatches) -> Option<&str> {
     if matches!(matches.try_get_one(JSON), Ok(Some(true))) {
         return Some(JSON);
     }
     matches.try_get_one("format").ok()?.map(String::as_str)
 }
 
-/// The format that has this name and fits the file's ending. An error says what is allowed.
+/// Chooses the format by its name and the file's extension, which must agree. An error says what is allowed.
 fn choose<F: Copy>(
     all: &[NamedFormat<F>],
     name: Option<&str>,
     path: Option<&PathBuf>,
 ) -> Result<F, String> {
-    let ending = path.and_then(|path| path.extension());
-    let ending = ending.filter(|_| all.iter().any(|it| !it.endings.is_empty()));
-    let fits = |it: &&NamedFormat<F>| {
-        ending.is_some_and(|ending| it.endings.iter().any(|it| ending.eq_ignore_ascii_case(it)))
+    let uses_extensions = all.iter().any(|format| !format.extensions.is_empty());
+    let extension = uses_extensions.then(|| path?.extension()).flatten();
+    let fits = |format: &&NamedFormat<F>| {
+        let mut known = format.extensions.iter();
+        extension.is_some_and(|extension| known.any(|known| extension.eq_ignore_ascii_case(known)))
     };
     let fitting = Vec::from_iter(all.iter().filter(fits));
-    let name = name.or(ending.is_none().then_some(TEXT));
-    match (all.iter().find(|it| Some(it.name) == name), &fitting[..]) {
+    let name = name.or(extension.is_none().then_some(TEXT));
+    let by_name = all.iter().find(|format| Some(format.name) == name);
+    match (by_name, &fitting[..]) {
         (Some(named), [other, ..]) if !fits(&named) => Err(format!(
             "its extension implies {}, but the format is {}. Choose a name that ends in {}",
             other.name,
             named.name,
-            endings([named])
+            list_extensions([named])
         )),
-        (Some(one), _) | (None, &[one]) => Ok(one.format),
-        (None, []) if all.len() == 1 => Err(format!("a name that ends in {}", endings(all))),
+        (Some(chosen), _) | (None, &[chosen]) => Ok(chosen.format),
+        (None, []) if all.len() == 1 => {
+            Err(format!("a name that ends in {}", list_extensions(all)))
+        }
         (None, []) => Err(format!(
             "a name that ends in {}, or add --format with {}",
-            endings(all),
-            either(&Vec::from_iter(all.iter().map(|it| it.name)))
+            list_extensions(all),
+            either(&Vec::from_iter(all.iter().map(|format| format.name)))
         )),
         (None, several) => Err(format!(
             "several formats have this extension. Add --format with {}",
-            either(&Vec::from_iter(several.iter().map(|it| it.name)))
+            either(&Vec::from_iter(several.iter().map(|format| format.name)))
         )),
     }
 }
 
-fn endings<'a, F: 'a>(formats: impl IntoIterator<Item = &'a NamedFormat<F>>) -> String {
+fn list_extensions<'a, F: 'a>(formats: impl IntoIterator<Item = &'a NamedFormat<F>>) -> String {
     let mut all = Vec::new();
-    for ending in formats.into_iter().flat_map(|it| &it.endings) {
-        if !all.contains(ending) {
-            all.push(*ending);
+    for extension in formats.into_iter().flat_map(|format| &format.extensions) {
+        if !all.contains(extension) {
+            all.push(*extension);
         }
     }
-    either(&Vec::from_iter(all.iter().map(|it| format!(".{it}"))))
+    let dotted = all.iter().map(|extension| format!(".{extension}"));
+    either(&Vec::from_iter(dotted))
 }

@@ -1,4 +1,4 @@
-//! The options of `picture`, and the rules across them.
+//! The options of `replicascope picture` as a clap type (its doc comments are the help text), and the rules across them.
 
 use std::ffi::OsString;
 use std::ops::RangeInclusive;
@@ -74,7 +74,7 @@ pub enum Theme {
     Dark,
 }
 
-/// A moment of a run that is not made yet.
+/// A time as an option gives it, before the run is made. `Broken` is when the story's promise breaks, and `Key` the most telling moment.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum MomentChoice {
     At(SimTime),
@@ -89,10 +89,10 @@ impl PictureArguments {
         self.output.file().expect("the arguments were checked")
     }
 
-    /// How many pixels a PNG or a GIF has for each pixel of its size.
+    /// The scale factor of a PNG or a GIF.
     pub fn scale(&self) -> f32 {
-        let is_sharp = self.output.format == PictureFormat::Png && self.size.is_none();
-        self.scale.unwrap_or(if is_sharp { 2.0 } else { 1.0 })
+        let is_default_png = self.output.format == PictureFormat::Png && self.size.is_none();
+        self.scale.unwrap_or(if is_default_png { 2.0 } else { 1.0 })
     }
 
     /// Whether `--from` or `--to` is given.
@@ -101,7 +101,7 @@ impl PictureArguments {
     }
 
     pub(super) fn check(&self) -> Result<(), String> {
-        let kind = self.output.format;
+        let format = self.output.format;
         let is_file = |path: &Path| !path.to_string_lossy().ends_with(std::path::is_separator);
         if !self.output.file().is_some_and(is_file) {
             let path = self.output.path.clone().unwrap_or_default();
@@ -112,7 +112,7 @@ impl PictureArguments {
         if self.true_time && !self.diagram {
             return Err("--true-time needs --diagram: the stage has no time axis".to_owned());
         }
-        if self.has_span() && kind != PictureFormat::Gif && !self.steps && !self.diagram {
+        if self.has_span() && format != PictureFormat::Gif && !self.steps && !self.diagram {
             let option = if self.from.is_some() {
                 "--from"
             } else {
@@ -122,7 +122,7 @@ impl PictureArguments {
                 "{option} needs a GIF, --steps or --diagram: one picture of the stage shows one moment, which --at chooses"
             ));
         }
-        if self.scale.is_some() && matches!(kind, PictureFormat::Svg | PictureFormat::Pdf) {
+        if self.scale.is_some() && matches!(format, PictureFormat::Svg | PictureFormat::Pdf) {
             Err("--scale needs a PNG or a GIF: an SVG or a PDF is sharp at any size".to_owned())
         } else {
             Ok(())
@@ -130,7 +130,7 @@ impl PictureArguments {
     }
 }
 
-/// A URL's `at`, or the end.
+/// Parses a moment: any value that `at` takes in a URL, `end`, or milliseconds.
 fn moment(text: &str) -> Result<MomentChoice, &'static str> {
     match (LinkedMoment::typed(text), text.parse::<f64>()) {
         (Some(LinkedMoment::Time(at)), _) => Ok(MomentChoice::At(at)),

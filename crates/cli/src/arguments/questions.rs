@@ -1,4 +1,4 @@
-//! The options of `questions`.
+//! The options of `replicascope questions` as a clap type (its doc comments are the help text).
 
 use std::ffi::OsString;
 
@@ -52,15 +52,15 @@ pub struct QuestionsArguments {
 
 impl QuestionsArguments {
     pub fn plan(&self) -> ClassPlan {
-        let asked = if self.kinds.is_empty() {
+        let wanted = if self.kinds.is_empty() {
             &QuestionKind::USUAL[..]
         } else {
             &self.kinds
         };
-        let is_asked = |kind: &QuestionKind| asked.contains(kind);
+        let is_wanted = |kind: &QuestionKind| wanted.contains(kind);
         ClassPlan {
             title: self.title.clone(),
-            kinds: QuestionKind::ALL.into_iter().filter(is_asked).collect(),
+            kinds: QuestionKind::ALL.into_iter().filter(is_wanted).collect(),
             each: self.each,
             seed: self.seed,
             list_rules: self.names_as.unwrap_or_default(),
@@ -68,16 +68,18 @@ impl QuestionsArguments {
     }
 
     /// The format to print the questions in, if they don't go to files.
-    pub fn printed(&self) -> Option<QuestionFormat> {
-        let printed = self.outputs.0.iter().find(|it| it.file().is_none());
-        printed.map(|it| it.format)
+    pub fn stdout_format(&self) -> Option<QuestionFormat> {
+        let printed = self.outputs.0.iter().find(|output| output.file().is_none());
+        printed.map(|output| output.format)
     }
 
-    /// The rules across options.
+    /// Checks the rules across options.
     pub fn check(&self) -> Result<(), String> {
         let outputs = &self.outputs.0;
-        let has_answers = outputs.iter().any(|it| it.format != QuestionFormat::Sheet);
-        if outputs.len() > 1 && self.printed().is_some() {
+        let has_answers = outputs
+            .iter()
+            .any(|output| output.format != QuestionFormat::Sheet);
+        if outputs.len() > 1 && self.stdout_format().is_some() {
             Err(
                 "--output: \"-\" is not allowed beside another --output: the name of a file"
                     .to_owned(),
@@ -95,10 +97,7 @@ impl QuestionsArguments {
 
 fn one_to(max: usize) -> impl Fn(&str) -> Result<usize, String> + Clone {
     move |text| {
-        let number = text
-            .parse()
-            .ok()
-            .filter(|number| (1..=max).contains(number));
+        let number = text.parse().ok().filter(|n| (1..=max).contains(n));
         number.ok_or_else(|| format!("a whole number from 1 to {max}"))
     }
 }
@@ -110,9 +109,8 @@ fn kind() -> impl TypedValueParser<Value = QuestionKind> {
 
 fn list_rules() -> impl TypedValueParser<Value = ListRules> {
     PossibleValuesParser::new(ListRules::RELEASED.map(|(version, _)| version)).map(|given| {
-        let release = ListRules::RELEASED
-            .into_iter()
-            .find(|(version, _)| *version == given);
+        let mut releases = ListRules::RELEASED.into_iter();
+        let release = releases.find(|(version, _)| *version == given);
         release.expect("it is listed").1
     })
 }

@@ -84,7 +84,7 @@ fn each_command_is_regular() {
             assert!(output.to_string().starts_with("--output <FILE>"), "{name}");
         }
         let formats = option("format").map(clap::Arg::get_possible_values);
-        let formats = Vec::from_iter(formats.iter().flatten().map(|it| it.get_name()));
+        let formats = Vec::from_iter(formats.iter().flatten().map(|value| value.get_name()));
         if let Some(format) = option("format") {
             assert_eq!(format.to_string(), "--format <FORMAT>", "{name}");
             assert!(formats.len() > 1, "{name}");
@@ -275,8 +275,8 @@ fn shards_cover_all_seeds_once() {
         let mut next = seeds.start;
         for number in 1..=of {
             let shard: Shard = format!("{number}/{of}").parse().unwrap();
-            assert_eq!(shard.of(&seeds).start, next);
-            next = shard.of(&seeds).end;
+            assert_eq!(shard.part_of(&seeds).start, next);
+            next = shard.part_of(&seeds).end;
         }
         assert_eq!(next, seeds.end);
     }

@@ -1,4 +1,4 @@
-//! The values of options. An error here says what is allowed, and [`super::errors`] adds the option and the value.
+//! Parsers for the values of options. An error here says what is allowed, and [`super::errors`] adds the option and the value.
 
 use std::fmt::Display;
 use std::ops::Range;
@@ -11,32 +11,35 @@ use replication::scenario::limits::INTEGER_MAX;
 use replication::survey::Asked;
 use serde_json::Value as Json;
 
-use crate::commands::survey::precision::Precision;
 use text::suggestion::did_you_mean;
 
 /// The name that `explore --promise` takes for two leaders at once, which is not a promise.
 pub const TWO_LEADERS: &str = "two_leaders";
 /// The name that `history --expect` takes for all promises that a history tests.
 pub const ALL_PROMISES: &str = "all";
-/// Into how many parts a survey can be divided.
+/// The most shards of a survey.
 const SHARDS_MAX: u64 = 100_000;
 
 /// The names in one `--expect`.
 pub type ExpectedNames = Vec<&'static str>;
 
+/// The value of `--precision`: how far the ends of a confidence interval may be from its value, as a share of that value.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct Precision(pub f64);
+
 /// One of several equal parts of the seeds, counted from 1.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Shard {
     number: u64,
-    of: u64,
+    total: u64,
 }
 
 impl Shard {
-    /// The seeds of this part.
-    pub fn of(self, seeds: &Range<u64>) -> Range<u64> {
-        let count = u128::from(seeds.end - seeds.start);
+    /// The shard's part of the seeds.
+    pub fn part_of(self, seeds: &Range<u64>) -> Range<u64> {
+        let seed_count = u128::from(seeds.end - seeds.start);
         let end = |parts: u64| {
-            let before = count * u128::from(parts) / u128::from(self.of);
+            let before = seed_count * u128::from(parts) / u128::from(self.total);
             seeds.start + before as u64
         };
         end(self.number - 1)..end(self.number)
@@ -47,10 +50,10 @@ impl FromStr for Shard {
     type Err = String;
 
     fn from_str(text: &str) -> Result<Self, String> {
-        let (number, of) = text.split_once('/').unwrap_or_default();
-        match (number.parse(), of.parse()) {
-            (Ok(number), Ok(of)) if (1..=of).contains(&number) && of <= SHARDS_MAX => {
-                Ok(Shard { number, of })
+        let (number, total) = text.split_once('/').unwrap_or_default();
+        match (number.parse(), total.parse()) {
+            (Ok(number), Ok(total)) if (1..=total).contains(&number) && total <= SHARDS_MAX => {
+                Ok(Shard { number, total })
             }
             _ => Err(format!("K/N with K from 1 to N, and N up to {SHARDS_MAX}")),
         }
@@ -85,7 +88,7 @@ pub fn seed_range(count_max: u64) -> impl Fn(&str) -> Result<Range<u64>, String>
     }
 }
 
-/// A JSON pointer and a value.
+/// Parses `POINTER=VALUE`. A value that is not JSON is a string.
 pub fn change(text: &str) -> Result<(String, Json), &'static str> {
     let parts = text.split_once('=');
     let (pointer, value) = parts.ok_or("POINTER=VALUE, as /reads/policy=any")?;
@@ -93,7 +96,7 @@ pub fn change(text: &str) -> Result<(String, Json), &'static str> {
     Ok((pointer.to_owned(), json))
 }
 
-/// Names of a history's promises, with commas between them.
+/// Parses a comma-separated list of a history's promises.
 pub fn expected(text: &str) -> Result<ExpectedNames, String> {
     let allowed = [history::PROMISES, &[ALL_PROMISES]].concat();
     let names = text.trim().trim_end_matches(',').split(',').map(|given| {
@@ -106,14 +109,17 @@ pub fn expected(text: &str) -> Result<ExpectedNames, String> {
 
 pub fn promise() -> impl TypedValueParser<Value = Promise> {
     let watched = Promise::all().filter(|promise| !promise.is_standard());
-    let names = promises().chain(watched.map(|promise| PossibleValue::new(promise.name())));
+    let names =
+        standard_promises().chain(watched.map(|promise| PossibleValue::new(promise.name())));
     PossibleValuesParser::new(names).map(|name| promise_of(&name))
 }
 
+/// The value of `explore --promise`.
 pub fn sought() -> impl TypedValueParser<Value = SearchTarget> {
-    let searched = Promise::all().filter(|it| !it.is_standard() && it.search().is_some());
-    let more = searched.map(Promise::name).chain([TWO_LEADERS]);
-    let names = promises().chain(more.map(PossibleValue::new));
+    let searched =
+        Promise::all().filter(|promise| !promise.is_standard() && promise.search().is_some());
+    let extra = searched.map(Promise::name).chain([TWO_LEADERS]);
+    let names = standard_promises().chain(extra.map(PossibleValue::new));
     PossibleValuesParser::new(names).map(|name| match Promise::named(&name) {
         Some(promise) => promise.into(),
         None if name == TWO_LEADERS => SearchTarget::TwoLeaders,
@@ -130,12 +136,13 @@ pub fn figures() -> PossibleValuesParser {
         "outages",
         "promises",
     ];
-    PossibleValuesParser::new(groups.map(PossibleValue::new).into_iter().chain(promises()))
+    let groups = groups.map(PossibleValue::new).into_iter();
+    PossibleValuesParser::new(groups.chain(standard_promises()))
 }
 
-/// What these names ask for. Without a name, everything.
+/// The metrics that these names of `--figures` ask for. Without a name, all.
 pub fn asked(figures: &[String]) -> Asked {
-    let has = |name: &str| figures.is_empty() || figures.iter().any(|it| it == name);
+    let has = |name: &str| figures.is_empty() || figures.iter().any(|figure| figure == name);
     let has_promise = |promise: &Promise| {
         has("promises")
             || has(promise.name())
@@ -150,9 +157,10 @@ pub fn asked(figures: &[String]) -> Asked {
     }
 }
 
-/// A percentage. It needs its sign, because 0.5 could mean two things.
+/// Parses a percentage. The `%` is required, because 0.5 could mean two things.
 pub fn precision(text: &str) -> Result<Precision, &'static str> {
-    let percent = text.strip_suffix('%').and_then(|it| it.trim().parse().ok());
+    let number = text.strip_suffix('%');
+    let percent = number.and_then(|number| number.trim().parse().ok());
     let percent = percent.filter(|percent: &f64| (0.1..=50.0).contains(percent));
     let precision = percent.map(|percent| Precision(percent / 100.0));
     precision.ok_or("a percentage from 0.1% to 50%, as 10%")
@@ -161,7 +169,7 @@ pub fn precision(text: &str) -> Result<Precision, &'static str> {
 /// What `history` calls the promise `causal` of a run.
 const CAUSAL_CONVERGENT: &str = "causal_convergent";
 
-fn promises() -> impl Iterator<Item = PossibleValue> {
+fn standard_promises() -> impl Iterator<Item = PossibleValue> {
     Promise::STANDARD.into_iter().map(|promise| {
         let alias = (promise == Promise::Causal).then_some(CAUSAL_CONVERGENT);
         PossibleValue::new(promise.name()).aliases(alias)

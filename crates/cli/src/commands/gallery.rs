@@ -1,4 +1,4 @@
-//! `gallery`: adds stories to a site that is built.
+//! `replicascope gallery`: adds the user's stories to the gallery of a built site.
 
 use std::ffi::{OsStr, OsString};
 use std::path::Path;
@@ -11,7 +11,7 @@ use text::address::PLACES;
 
 use crate::input::source::{ScenarioFile, load};
 use crate::output::files;
-use crate::{Outcome, bytes_of, shown};
+use crate::{Outcome, display_name, read_bytes};
 
 const CHAPTER: &str = "Our stories";
 /// The name of the site's list of stories.
@@ -22,7 +22,7 @@ pub fn gallery(site: &Path, stories: &[OsString]) -> Result<Outcome, String> {
     let path_of = |name: &str| site.join("scenarios").join(format!("{name}.json"));
     let mut index = read_index(&path_of(INDEX))?;
     let chapters = index["chapters"].as_array_mut().expect("it was checked");
-    let (mut written, mut complaints) = (Vec::new(), Vec::new());
+    let (mut outputs, mut warnings) = (Vec::new(), Vec::new());
     for file in stories {
         let ScenarioFile {
             scenario,
@@ -32,22 +32,22 @@ pub fn gallery(site: &Path, stories: &[OsString]) -> Result<Outcome, String> {
         } = load(file)?;
         let name = &*match fragment {
             Some(fragment) => file_name(&format!("our {fragment}")),
-            None => name_of(file)?.to_owned(),
+            None => story_name(file)?.to_owned(),
         };
         let path = path_of(name);
-        if written.iter().any(|(other, _)| *other == path) {
+        if outputs.iter().any(|(other, _)| *other == path) {
             return Err(format!(
                 "{}: the name {name:?} is not allowed: another of these files has it. Rename one",
-                shown(file)
+                display_name(file)
             ));
         }
-        let entries = own_stories(chapters);
+        let entries = our_stories(chapters);
         let entry = json!({ "file": name, "title": scenario.title });
         match entries.iter_mut().find(|old| old["file"] == name) {
             Some(old) => old["title"] = entry["title"].clone(),
             None => {
-                complaints.extend(path.exists().then(|| {
-                    let file = shown(file);
+                warnings.extend(path.exists().then(|| {
+                    let file = display_name(file);
                     format!("{file} replaces the site's story {name}. To keep both, rename it")
                 }));
                 entries.push(entry);
@@ -55,58 +55,60 @@ pub fn gallery(site: &Path, stories: &[OsString]) -> Result<Outcome, String> {
         }
         // JSON keeps the name of its preset, which the scenario no longer has.
         let json = as_json(&text).unwrap_or_else(|_| scenario.to_text() + "\n");
-        written.push((path, json.into_bytes()));
+        outputs.push((path, json.into_bytes()));
     }
-    written.push((path_of(INDEX), crate::json(&index).into_bytes()));
-    files::write(&written)?;
-    let names = written.iter().map(|(it, _)| shown(it.as_os_str()) + "\n");
+    outputs.push((path_of(INDEX), crate::json_line(&index).into_bytes()));
+    files::write(&outputs)?;
+    let names = outputs
+        .iter()
+        .map(|(path, _)| display_name(path.as_os_str()) + "\n");
     Ok(Outcome {
-        complaints,
-        ..Outcome::fine(String::from_iter(names))
+        warnings,
+        ..Outcome::ok(String::from_iter(names))
     })
 }
 
-/// The site's list. It has an array `chapters`.
+/// Reads the site's list of stories, and checks that it has an array `chapters`.
 fn read_index(path: &Path) -> Result<Json, String> {
-    let bytes = bytes_of(path.as_os_str(), FILE_BYTES)
+    let bytes = read_bytes(path.as_os_str(), FILE_BYTES)
         .map_err(|why| format!("{why}. SITE is the folder of a site, such as dist"))?;
     let index = serde_json::from_str::<Json>(&text::file::text(&bytes).unwrap_or_default());
     let index = index.ok().filter(|index| index["chapters"].is_array());
     index.ok_or_else(|| {
         format!(
             "{}: the file is not a story index: JSON of at most {FILE_BYTES} bytes, with an array \"chapters\"",
-            shown(path.as_os_str())
+            display_name(path.as_os_str())
         )
     })
 }
 
 /// The entries of [`CHAPTER`]. It is added if it is missing.
-fn own_stories(chapters: &mut Vec<Json>) -> &mut Vec<Json> {
-    let is_own = |it: &Json| it["chapter"] == CHAPTER && it["stories"].is_array();
-    let place = chapters.iter().position(is_own).unwrap_or_else(|| {
+fn our_stories(chapters: &mut Vec<Json>) -> &mut Vec<Json> {
+    let is_ours = |chapter: &Json| chapter["chapter"] == CHAPTER && chapter["stories"].is_array();
+    let position = chapters.iter().position(is_ours).unwrap_or_else(|| {
         chapters.push(json!({ "chapter": CHAPTER, "stories": [] }));
         chapters.len() - 1
     });
-    let stories = chapters[place]["stories"].as_array_mut();
+    let stories = chapters[position]["stories"].as_array_mut();
     stories.expect("the chapter was chosen for them")
 }
 
-/// What a story is called in an address: the name of its file, without the ending.
-fn name_of(file: &OsStr) -> Result<&str, String> {
+/// A story's name in URLs: the name of its file, without the extension.
+fn story_name(file: &OsStr) -> Result<&str, String> {
     let name = Path::new(file).file_stem().and_then(OsStr::to_str);
-    let places = PLACES.map(|(place, _)| place);
-    if let Some(name) = name.filter(|name| places.contains(name)) {
+    let pages = PLACES.map(|(page, _)| page);
+    if let Some(name) = name.filter(|name| pages.contains(name)) {
         return Err(format!(
             "{}: the name {name:?} is not allowed for a story, because a page of the site has it. Give the file a name other than {}",
-            shown(file),
-            places.join(", ")
+            display_name(file),
+            pages.join(", ")
         ));
     }
-    let fits = |name: &&str| ![INDEX, "-"].contains(name) && !name.contains(['#', '?', '%']);
-    name.filter(fits).ok_or_else(|| {
+    let is_allowed = |name: &&str| ![INDEX, "-"].contains(name) && !name.contains(['#', '?', '%']);
+    name.filter(is_allowed).ok_or_else(|| {
         format!(
             "{}: this name is not allowed for a story: a file's name without #, ? and %, and not \"{INDEX}\"",
-            shown(file)
+            display_name(file)
         )
     })
 }

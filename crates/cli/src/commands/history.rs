@@ -1,4 +1,4 @@
-//! Judges a history from another system.
+//! `replicascope history`: checks a history of operations from another system against consistency models ("promises").
 
 use std::io::Read;
 use std::thread;
@@ -12,48 +12,48 @@ use crate::arguments::{ALL_PROMISES, HistoryArguments};
 use crate::input::stories::{self, EntryKind};
 use crate::output::progress::spinner;
 use crate::output::{self, Audience, BAD, FAINT, GOOD, Text};
-use crate::{Outcome, UNMET, shown};
+use crate::{EXIT_UNMET, Outcome, display_name};
 
 /// How many operations of an order are shown.
 const ORDER_MAX: usize = 12;
+const TAR_MAGIC_OFFSET: usize = 257;
 
 /// Reads and judges the history. Without `--expect`, the command succeeds whatever the verdicts are.
 pub fn judge(arguments: &HistoryArguments) -> Result<Outcome, String> {
     let file = &arguments.file;
-    let bytes = unpacked(stories::read(file, EntryKind::History, FILE_BYTES_MAX)?)
-        .map_err(|why| format!("{}: {why}", shown(file)))?;
-    let history =
-        history::read_owned(bytes).map_err(|error| format!("{}: {error}", shown(file)))?;
+    let name = display_name(file);
+    let bytes = stories::read(file, EntryKind::History, FILE_BYTES_MAX)?;
+    let bytes = gunzip(bytes).map_err(|why| format!("{name}: {why}"))?;
+    let history = history::read_owned(bytes).map_err(|error| format!("{name}: {error}"))?;
     if arguments.one_primary && !history.has_times() {
         return Err(format!(
-            "{}: --one-primary needs the times of the writes, and this history has none",
-            shown(file)
+            "{name}: --one-primary needs the times of the writes, and this history has none"
         ));
     }
-    // The command does not wait for work that turns out to be needless, so that may outlive this function.
+    // The history and the judge are leaked: the command does not wait for speculative threads, so they may outlive this function.
     let history: &'static History = Box::leak(Box::new(history));
     let budget = Budget {
         steps: Budget::default().steps * arguments.effort,
     };
     let judge = Judge::new(history, budget).with_one_primary(arguments.one_primary);
-    let judge: &'static Judge = Box::leak(Box::new(judge.only(&asked(arguments))));
+    let judge: &'static Judge = Box::leak(Box::new(judge.only(&promises_to_check(arguments))));
     let cores = thread::available_parallelism().map_or(1, usize::from);
     for _ in 1..cores.min(judge.asked().len()) {
         // Without another thread, this one does all the work.
         drop(thread::Builder::new().spawn(|| judge.work_ahead()));
     }
     let progress = spinner("");
-    let (mut reports, mut print) = (Vec::new(), Text::default());
+    let (mut reports, mut buffer) = (Vec::new(), Text::default());
     for promise in judge.asked() {
         let (number, count) = (reports.len() + 1, judge.asked().len());
         progress.set_message(format!("Judging {} ({number} of {count})", promise.name()));
         let report = judge.report_on(&[*promise]);
         if arguments.output.format == ReportFormat::Text {
-            let text = said(history, report.on(*promise), arguments.effort);
+            let text = verdict_text(history, report.on(*promise), arguments.effort);
             // A verdict can take long, so each is printed at once. A file gets them all together.
             match arguments.output.file() {
                 None => progress.suspend(|| output::print(&text, Audience::People))?,
-                Some(_) => print.append(text),
+                Some(_) => buffer.append(text),
             }
         }
         reports.push(report);
@@ -61,24 +61,24 @@ pub fn judge(arguments: &HistoryArguments) -> Result<Outcome, String> {
     drop(progress);
     let report = Report::from_iter(reports);
     // Warnings go to the standard error. So the format of the verdicts stays the same.
-    let mut complaints = history.doubts();
-    let unmet = unmet(&report, &arguments.expect.concat());
-    let exit = if unmet.is_empty() { 0 } else { UNMET };
-    complaints.extend(unmet);
+    let mut warnings = history.doubts();
+    let unmet = unmet_expectations(&report, &arguments.expect.concat());
+    let exit_code = if unmet.is_empty() { 0 } else { EXIT_UNMET };
+    warnings.extend(unmet);
     match arguments.output.format {
-        ReportFormat::Json => writeln!(print, "{}", report.to_json()),
+        ReportFormat::Json => writeln!(buffer, "{}", report.to_json()),
         ReportFormat::Text if history.operations.is_empty() && history.unused.failed() == 0 => {}
-        ReportFormat::Text => writeln!(print, "{}", history.summary()),
+        ReportFormat::Text => writeln!(buffer, "{}", history.summary()),
     }
     Ok(Outcome {
-        print,
-        complaints,
-        exit,
+        text: buffer,
+        warnings,
+        exit_code,
     })
 }
 
-/// What a gzip file holds. Any other file stays as it is, and so does one that is too large already.
-fn unpacked(file: Vec<u8>) -> Result<Vec<u8>, String> {
+/// Decompresses a gzip file. Any other file stays as it is, and so does one that is too large already.
+fn gunzip(file: Vec<u8>) -> Result<Vec<u8>, String> {
     if !file.starts_with(GZIP) || file.len() > FILE_BYTES_MAX {
         return Ok(file);
     }
@@ -87,13 +87,14 @@ fn unpacked(file: Vec<u8>) -> Result<Vec<u8>, String> {
     let read = content.read_to_end(&mut bytes);
     read.map_err(|why| format!("the gzip file is corrupt or truncated ({why})"))?;
     if bytes.len() > FILE_BYTES_MAX {
-        let most = FILE_BYTES_MAX / 1_000_000;
+        let max_mb = FILE_BYTES_MAX / 1_000_000;
         return Err(format!(
-            "the gzip file holds more than {most} MB: at most {most} MB are allowed"
+            "the gzip file holds more than {max_mb} MB: at most {max_mb} MB are allowed"
         ));
     }
-    // The header of an archive would pass as the beginning of a log, and the other files in it as more of the history.
-    if bytes.get(257..).is_some_and(|it| it.starts_with(b"ustar")) && bytes[..257].contains(&0) {
+    // The header of a tar archive would pass as the beginning of a log, and the other files in it as more of the history.
+    let (header, rest) = bytes.split_at_checked(TAR_MAGIC_OFFSET).unwrap_or_default();
+    if rest.starts_with(b"ustar") && header.contains(&0) {
         Err("the gzip file holds a tar archive. Unpack it first".to_owned())
     } else {
         Ok(bytes)
@@ -101,7 +102,7 @@ fn unpacked(file: Vec<u8>) -> Result<Vec<u8>, String> {
 }
 
 /// The promises to judge.
-fn asked(arguments: &HistoryArguments) -> Vec<Consistency> {
+fn promises_to_check(arguments: &HistoryArguments) -> Vec<Consistency> {
     let names = arguments.promise.concat();
     if names.is_empty() || names.contains(&ALL_PROMISES) {
         return Consistency::ALL.to_vec();
@@ -110,33 +111,38 @@ fn asked(arguments: &HistoryArguments) -> Vec<Consistency> {
     all.filter_map(Consistency::named).collect()
 }
 
-/// A verdict for people.
-fn said(history: &History, one: Assessment, effort: u64) -> Text {
-    let (name, verdict) = (one.promise().name(), one.verdict());
+/// Formats a verdict for people.
+fn verdict_text(history: &History, assessment: Assessment, effort: u64) -> Text {
+    let (name, verdict) = (assessment.promise().name(), assessment.verdict());
     let (style, proof) = match verdict {
         Verdict::Yes => (GOOD, String::new()),
-        Verdict::No(lines) => (
-            BAD,
-            format!(" ({})", named(history, one.shown(), lines.len())),
-        ),
+        Verdict::No(lines) => {
+            let proof = list_operations(history, assessment.shown(), lines.len());
+            (BAD, format!(" ({proof})"))
+        }
         Verdict::Unknown => (FAINT, String::new()),
     };
     let mut text = Text::default();
     write!(text, "{name}: ");
     text.styled(style, verdict.word());
-    let meaning = one.reason().unwrap_or_else(|| meaning(name, verdict));
+    let meaning = assessment
+        .reason()
+        .unwrap_or_else(|| meaning(name, verdict));
     writeln!(text, "{proof}\n  {meaning}");
-    if let Some(order) = one.order() {
+    if let Some(order) = assessment.order() {
         let first = &order[..order.len().min(ORDER_MAX)];
-        writeln!(text, "  The order: {}.", named(history, first, order.len()));
+        let operations = list_operations(history, first, order.len());
+        writeln!(text, "  The order: {operations}.");
     }
-    if one.is_given_up() && effort <= 100 {
+    if assessment.is_given_up() && effort <= 100 {
         writeln!(text, "  --effort {} allows ten times as much.", effort * 10);
     }
-    if let Some(note) = one.note() {
+    if let Some(note) = assessment.note() {
         writeln!(text, "  {note}");
     }
-    if let Some(initial) = one.initial().filter(|_| !history.is_of_a_course()) {
+    if let Some(initial) = assessment.initial()
+        && !history.is_of_a_course()
+    {
         writeln!(
             text,
             "  To check these lines alone, begin with {{\"initial\":{initial}}}."
@@ -145,32 +151,31 @@ fn said(history: &History, one: Assessment, effort: u64) -> Text {
     text
 }
 
-/// Some of so many operations: "lines 2, 3", or as the file writes them if a line has several.
-fn named(history: &History, some: &[u32], count: usize) -> String {
+/// Lists `numbers`, which are some of `count` operations: "lines 2, 3", or as the file writes them if a line has several.
+fn list_operations(history: &History, numbers: &[u32], count: usize) -> String {
     let name = |number: &u32| {
         history
             .written(*number)
             .unwrap_or_else(|| number.to_string())
     };
-    let names = Vec::from_iter(some.iter().map(name)).join(", ");
+    let names = Vec::from_iter(numbers.iter().map(name)).join(", ");
     let noun = match count {
         _ if history.is_of_a_course() => "",
         1 => "line ",
         _ => "lines ",
     };
-    match count - some.len() {
+    match count - numbers.len() {
         0 => format!("{noun}{names}"),
         more => format!("{noun}{names}, and {more} more, which --format json names"),
     }
 }
 
 /// A sentence for each expected promise that is not known to be kept.
-fn unmet(report: &Report, expected: &[&str]) -> Vec<String> {
-    if !expected.is_empty() && report.assessments().all(|one| one.is_untested()) {
-        let reason = report
-            .assessments()
-            .find_map(|one| one.reason())
-            .unwrap_or_default();
+fn unmet_expectations(report: &Report, expected: &[&str]) -> Vec<String> {
+    let assessments = || report.assessments();
+    if !expected.is_empty() && assessments().all(|each| each.is_untested()) {
+        let reason = assessments().find_map(|each| each.reason());
+        let reason = reason.unwrap_or_default();
         return vec![format!("--expect: nothing was checked. {reason}")];
     }
     let is_expected = |name: &str| {
@@ -178,10 +183,10 @@ fn unmet(report: &Report, expected: &[&str]) -> Vec<String> {
     };
     let verdicts = report.verdicts();
     let unmet = verdicts.filter(|(name, verdict)| is_expected(name) && **verdict != Verdict::Yes);
-    let said = |(name, verdict): (&str, &Verdict)| {
+    let describe = |(name, verdict): (&str, &Verdict)| {
         format!("--expect: {name} is \"{}\", not \"yes\"", verdict.word())
     };
-    unmet.map(said).collect()
+    unmet.map(describe).collect()
 }
 
 /// What it means that a promise is kept or broken, in a sentence.

@@ -1,4 +1,4 @@
-//! Turns rows of `pg_stat_replication` into the lag of a scenario.
+//! `replicascope lag`: turns rows of PostgreSQL's `pg_stat_replication` into the network settings of a scenario.
 
 use replication::scenario::pg_stat_replication::{
     self, BYTES_MAX, EMPTY, SAMPLES_MIN, Standby, StandbyLag,
@@ -10,53 +10,58 @@ use text::time::duration;
 use crate::arguments::LagArguments;
 use crate::arguments::formats::ReportFormat;
 use crate::output::{self, FAINT, TITLE, Text};
-use crate::{Outcome, bytes_of, shown, warn_of};
+use crate::{Outcome, display_name, read_bytes, warn};
 
 /// The version of what `--format json` prints.
 const VERSION: u32 = 1;
 
 pub fn lag(arguments: &LagArguments) -> Result<Outcome, String> {
-    let bytes = bytes_of(&arguments.file, BYTES_MAX)?;
-    let file = shown(&arguments.file);
+    let bytes = read_bytes(&arguments.file, BYTES_MAX)?;
+    let file = display_name(&arguments.file);
     let in_file = |why| format!("{file}: {why}");
-    let text = decode(bytes).map_err(in_file)?;
-    let (standbys, warnings) = pg_stat_replication::read_with_warnings(&text).map_err(in_file)?;
-    warn_of(&file, warnings);
-    let is_garbled = |it: &&Standby| it.name().contains(char::REPLACEMENT_CHARACTER);
+    let input = decode(bytes).map_err(in_file)?;
+    let (standbys, warnings) = pg_stat_replication::read_with_warnings(&input).map_err(in_file)?;
+    warn(&file, warnings);
+    let is_garbled = |standby: &&Standby| standby.name().contains(char::REPLACEMENT_CHARACTER);
     if let Some(standby) = standbys.iter().find(is_garbled) {
         let name = standby.name();
-        output::complain(&format!(
+        output::print_warning(&format!(
             "{file}: the name {name} is not in UTF-8, so letters are lost"
         ));
     }
-    let lags = standbys.iter().map(|it| (it, it.lag(arguments.rtt)));
+    let lags = standbys
+        .iter()
+        .map(|standby| (standby, standby.lag(arguments.rtt)));
     if arguments.output.format == ReportFormat::Json {
-        let rows = pg_stat_replication::read(&text).map_err(in_file)?;
-        let rows = Vec::from_iter(rows.iter().map(|row| in_json(row, row.lag(arguments.rtt))));
-        let mut all = json!({ "version": VERSION, "standbys": rows });
+        let rows = pg_stat_replication::read(&input).map_err(in_file)?;
+        let rows = Vec::from_iter(
+            rows.iter()
+                .map(|row| standby_json(row, row.lag(arguments.rtt))),
+        );
+        let mut document = json!({ "version": VERSION, "standbys": rows });
         if standbys.len() < rows.len() {
-            all["summary"] = lags.map(|(standby, lag)| in_json(standby, lag)).collect();
+            document["summary"] = lags
+                .map(|(standby, lag)| standby_json(standby, lag))
+                .collect();
         }
-        return Ok(Outcome::fine(crate::json(&all)));
+        return Ok(Outcome::ok(crate::json_line(&document)));
     }
-    let mut print = Text::default();
+    let mut text = Text::default();
     for (standby, lag) in lags.clone() {
-        print.styled(TITLE, &output::line(standby.name()));
+        text.styled(TITLE, &output::escape_line(standby.name()));
         match lag {
-            Some(lag) => describe(&mut print, lag),
-            None => writeln!(print, " has an empty lag. {EMPTY}."),
+            Some(lag) => describe(&mut text, lag),
+            None => writeln!(text, " has an empty lag. {EMPTY}."),
         }
     }
-    if lags
-        .filter_map(|(_, lag)| lag)
-        .any(|lag| lag.spread.is_none())
-    {
+    let mut known = lags.filter_map(|(_, lag)| lag);
+    if known.any(|lag| lag.spread.is_none()) {
         writeln!(
-            print,
+            text,
             "To measure jitter too, give at least {SAMPLES_MIN} different rows for each standby, as from psql's \\watch."
         );
     }
-    Ok(Outcome::fine(print))
+    Ok(Outcome::ok(text))
 }
 
 fn decode(bytes: Vec<u8>) -> Result<String, String> {
@@ -69,32 +74,29 @@ fn decode(bytes: Vec<u8>) -> Result<String, String> {
     Ok(String::from_utf8_lossy(&printed).into_owned())
 }
 
-fn describe(print: &mut Text, lag: StandbyLag) {
-    writeln!(print, " shows a write {} later", duration(lag.whole_us));
+fn describe(text: &mut Text, lag: StandbyLag) {
+    writeln!(text, " shows a write {} later", duration(lag.whole_us));
     if let Some(spread) = lag.spread {
-        let (samples, min, max) = (
-            spread.samples,
-            duration(spread.min_us),
-            duration(spread.max_us),
-        );
-        writeln!(print, "  median of {samples} samples, from {min} to {max}");
+        let (min, max) = (duration(spread.min_us), duration(spread.max_us));
+        let samples = spread.samples;
+        writeln!(text, "  median of {samples} samples, from {min} to {max}");
     }
-    for (place, us) in lag.places() {
-        writeln!(print, "  {place:15}  {}", duration(us));
+    for (stage, us) in lag.places() {
+        writeln!(text, "  {stage:15}  {}", duration(us));
     }
     match network(lag) {
-        Ok(network) => writeln!(print, "  \"network\": {network}"),
-        Err(why) => writeln!(print, "  {why}"),
+        Ok(network) => writeln!(text, "  \"network\": {network}"),
+        Err(why) => writeln!(text, "  {why}"),
     }
     if lag.spread.is_some_and(|spread| spread.has_spike()) {
         writeln!(
-            print,
+            text,
             "  This jitter does not cover the longest lag. To model it, add /network/lag_spikes."
         );
     }
     if let Some(assumption) = lag.assumption() {
-        print.styled(FAINT, &format!("  {assumption}"));
-        writeln!(print);
+        text.styled(FAINT, &format!("  {assumption}"));
+        writeln!(text);
     }
 }
 
@@ -104,7 +106,7 @@ fn network(lag: StandbyLag) -> Result<Json, String> {
     Ok(lag.changes()?.into_iter().map(field).collect())
 }
 
-fn in_json(standby: &Standby, lag: Option<StandbyLag>) -> Json {
+fn standby_json(standby: &Standby, lag: Option<StandbyLag>) -> Json {
     let mut entry = json!({
         "name": standby.name(),
         "lag": lag.map(|lag| json!({

@@ -1,4 +1,4 @@
-//! The man page and the completions for shells. Both are made from the definition of the commands.
+//! `replicascope man` and `replicascope completions`. Both are generated from the clap definition of the commands.
 
 use clap::builder::PossibleValuesParser;
 use clap_complete::Shell;
@@ -24,7 +24,7 @@ pub fn completions(shell: Shell) -> String {
 pub fn man() -> String {
     let mut root = definition().disable_help_subcommand(true);
     root.build();
-    let mut page = sections(
+    let mut page = render(
         &root,
         &[
             Man::render_title,
@@ -34,7 +34,7 @@ pub fn man() -> String {
             Man::render_options_section,
         ],
     );
-    page += &sections(&root, &[Man::render_extra_section]).replace(".SH EXTRA", ".SH NOTES");
+    page += &render(&root, &[Man::render_extra_section]).replace(".SH EXTRA", ".SH NOTES");
     for command in root.get_subcommands() {
         let parts = [
             Man::render_synopsis_section,
@@ -42,14 +42,14 @@ pub fn man() -> String {
             Man::render_options_section,
         ];
         page += &format!(".SH REPLICASCOPE {}\n", command.get_name().to_uppercase());
-        page += &sections(command, &parts).replace("\n.SH ", "\n.SS ");
+        page += &render(command, &parts).replace("\n.SH ", "\n.SS ");
     }
     page
 }
 
 type Section = fn(&Man, &mut dyn std::io::Write) -> std::io::Result<()>;
 
-fn sections(command: &clap::Command, sections: &[Section]) -> String {
+fn render(command: &clap::Command, sections: &[Section]) -> String {
     let (man, mut roff) = (Man::new(command.clone()), Vec::new());
     for section in sections {
         section(&man, &mut roff).expect("a vector takes all that is written");

@@ -1,4 +1,4 @@
-//! The commands. Each takes its arguments, and returns what to print.
+//! The subcommands. Each takes its arguments, and returns an [`Outcome`] to print.
 
 mod catalogue;
 mod check;
@@ -12,7 +12,7 @@ mod picture;
 mod presets;
 mod questions;
 mod run;
-pub mod survey;
+mod survey;
 
 use crate::Outcome;
 use crate::arguments::CliCommand;
@@ -24,12 +24,12 @@ use crate::output::Audience;
 const NOTICES: &str = include_str!("../../../../THIRD-PARTY-NOTICES.txt");
 
 /// Runs a command. The errors are about bad input.
-pub fn carry_out(command: CliCommand, audience: Audience) -> Result<Outcome, Vec<String>> {
+pub fn execute(command: CliCommand, audience: Audience) -> Result<Outcome, Vec<String>> {
     let outcome = match command {
         CliCommand::Run(arguments) => run::run(&arguments, audience),
         CliCommand::Check { files, .. } => return check::check(&files),
         CliCommand::Translate { file, .. } => {
-            load(&file).map(|source| Outcome::fine(source.scenario.to_text() + "\n"))
+            load(&file).map(|source| Outcome::ok(source.scenario.to_text() + "\n"))
         }
         CliCommand::Survey(arguments) => return survey::survey(&arguments),
         CliCommand::Merge(arguments) => survey::merge(&arguments),
@@ -41,17 +41,17 @@ pub fn carry_out(command: CliCommand, audience: Audience) -> Result<Outcome, Vec
         CliCommand::Questions(arguments) => questions::questions(&arguments),
         CliCommand::Gallery { site, files } => gallery::gallery(&site, &files),
         CliCommand::Catalogue { file, output } => catalogue::catalogue(&file, output.format),
-        CliCommand::Stories { name: None, .. } => Ok(Outcome::fine(stories::list())),
+        CliCommand::Stories { name: None, .. } => Ok(Outcome::ok(stories::list())),
         CliCommand::Stories {
             name: Some(name), ..
-        } => stories::text(&name).map(|text| Outcome::fine(text.to_owned())),
-        CliCommand::Presets { name: None, .. } => Ok(Outcome::fine(presets::list())),
+        } => stories::text(&name).map(|text| Outcome::ok(text.to_owned())),
+        CliCommand::Presets { name: None, .. } => Ok(Outcome::ok(presets::list())),
         CliCommand::Presets {
             name: Some(name), ..
-        } => presets::fields(&name).map(Outcome::fine),
-        CliCommand::Completions { shell, .. } => Ok(Outcome::fine(manual::completions(shell))),
-        CliCommand::Man { .. } => Ok(Outcome::fine(manual::man())),
-        CliCommand::Licences { .. } => Ok(Outcome::fine(NOTICES.to_owned())),
+        } => presets::fields(&name).map(Outcome::ok),
+        CliCommand::Completions { shell, .. } => Ok(Outcome::ok(manual::completions(shell))),
+        CliCommand::Man { .. } => Ok(Outcome::ok(manual::man())),
+        CliCommand::Licences { .. } => Ok(Outcome::ok(NOTICES.to_owned())),
     };
     outcome.map_err(|error| vec![error])
 }

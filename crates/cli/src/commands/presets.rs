@@ -1,4 +1,4 @@
-//! The settings of real systems: a list of the presets, and what each one sets.
+//! `replicascope presets`: lists the presets (the settings of real systems), or prints what one of them sets.
 
 use replication::scenario::presets::{Preset, presets, without_edition};
 
@@ -6,7 +6,7 @@ use crate::output::Text;
 use text::suggestion::did_you_mean;
 
 pub fn names() -> Vec<String> {
-    presets().iter().map(|it| it.id.to_string()).collect()
+    Vec::from_iter(presets().iter().map(|preset| preset.id.to_string()))
 }
 
 /// All presets by system, a line for each.
@@ -18,7 +18,7 @@ pub fn list() -> Text {
     };
     let descriptions: Vec<String> = presets.iter().map(describe).collect();
     let rows = presets.iter().zip(&descriptions);
-    let rows = rows.map(|(it, description)| [&*it.system, &it.id, description]);
+    let rows = rows.map(|(preset, description)| [&*preset.system, &preset.id, description]);
     Text::listing(&rows.collect::<Vec<_>>())
 }
 

@@ -1,4 +1,4 @@
-//! `questions`: a variant for each student, as a sheet, for Moodle, or as JSON.
+//! `replicascope questions`: generates a quiz with a variant for each student, as printable HTML, Moodle XML or JSON.
 
 use std::ffi::OsStr;
 
@@ -11,12 +11,12 @@ use crate::arguments::formats::QuestionFormat;
 use crate::arguments::questions::QuestionsArguments;
 use crate::output::files;
 use crate::output::progress::Progress;
-use crate::{Outcome, bytes_of, shown, warn_of};
+use crate::{Outcome, display_name, read_bytes, warn};
 
-/// Prints the questions. Or it writes the files, and prints whom they are for and their names.
+/// Prints the questions, or else writes them to files and prints a summary and the names of the files.
 pub fn questions(arguments: &QuestionsArguments) -> Result<Outcome, String> {
     let outputs = arguments.outputs.0.iter();
-    let outputs = Vec::from_iter(outputs.filter_map(|it| Some((it.file()?, it.format))));
+    let outputs = Vec::from_iter(outputs.filter_map(|out| Some((out.file()?, out.format))));
     for (path, _) in &outputs {
         files::check_output(path, arguments.names.as_slice())?;
     }
@@ -24,7 +24,7 @@ pub fn questions(arguments: &QuestionsArguments) -> Result<Outcome, String> {
     let Roster {
         students, emails, ..
     } = match &arguments.names {
-        Some(file) => roster_in(file, plan.list_rules)?,
+        Some(file) => read_roster(file, plan.list_rules)?,
         None => Roster::numbered(arguments.count),
     };
     plan.check(students.len())?;
@@ -40,25 +40,29 @@ pub fn questions(arguments: &QuestionsArguments) -> Result<Outcome, String> {
     } else {
         Key::AtTheEnd
     };
-    let text = |format| match format {
+    let render = |format| match format {
         QuestionFormat::Sheet => sheet(&plan, &variants, key),
         QuestionFormat::Moodle => moodle(&plan, &variants),
         QuestionFormat::Json => json(&plan, &variants),
     };
-    if let Some(format) = arguments.printed() {
+    if let Some(format) = arguments.stdout_format() {
         // Scripts that read the JSON get no warning about the seed.
-        let doubt = plan.doubt().filter(|_| format != QuestionFormat::Json);
+        let warning = if format == QuestionFormat::Json {
+            None
+        } else {
+            plan.doubt()
+        };
         return Ok(Outcome {
-            complaints: doubt.into_iter().collect(),
-            ..Outcome::fine(text(format))
+            warnings: warning.into_iter().collect(),
+            ..Outcome::ok(render(format))
         });
     }
-    let made = outputs
+    let contents = outputs
         .iter()
-        .map(|(path, format)| (path.to_path_buf(), text(*format).into_bytes()));
-    files::write(&Vec::from_iter(made))?;
+        .map(|(path, format)| (path.to_path_buf(), render(*format).into_bytes()));
+    files::write(&Vec::from_iter(contents))?;
     // The first and the last name show whether the list was read as it was meant.
-    let mut outcome = Outcome::fine(format!(
+    let mut outcome = Outcome::ok(format!(
         "{} of {}, from {} to {}\n",
         count(students.len() as u64, "variant", "variants"),
         count(
@@ -70,15 +74,15 @@ pub fn questions(arguments: &QuestionsArguments) -> Result<Outcome, String> {
         quoted(&students[students.len() - 1])
     ));
     for (path, _) in &outputs {
-        writeln!(outcome.print, "{}", shown(path.as_os_str()));
+        writeln!(outcome.text, "{}", display_name(path.as_os_str()));
     }
-    outcome.complaints.extend(plan.doubt());
+    outcome.warnings.extend(plan.doubt());
     Ok(outcome)
 }
 
-fn roster_in(file: &OsStr, rules: ListRules) -> Result<Roster, String> {
-    let names = Roster::read_by(&bytes_of(file, NAMES_BYTES_MAX)?, rules);
-    let names = names.map_err(|error| format!("{}: {error}", shown(file)))?;
-    warn_of(&shown(file), names.doubts.clone());
-    Ok(names)
+fn read_roster(file: &OsStr, rules: ListRules) -> Result<Roster, String> {
+    let roster = Roster::read_by(&read_bytes(file, NAMES_BYTES_MAX)?, rules);
+    let roster = roster.map_err(|error| format!("{}: {error}", display_name(file)))?;
+    warn(&display_name(file), roster.doubts.clone());
+    Ok(roster)
 }

@@ -1,4 +1,4 @@
-//! Where an error is in a scenario's file: the line and the column, and the line itself with a mark under it.
+//! Formats an error in a scenario's file like a compiler: the line and column, the message, and the source line with `^^^` under it.
 
 use std::collections::BTreeSet;
 use std::ops::Range;
@@ -14,81 +14,80 @@ use crate::output::{self, EXCERPT};
 /// Of a longer line, only the part around the error is shown.
 const WIDTH_MAX: usize = 100;
 
-/// The error with its place in the file, if it has one.
+/// Formats an error in a JSON scenario, with its position in `text` if it has one.
 pub fn located(error: &ScenarioError, text: &str) -> String {
-    let said = error.to_string();
+    let message = error.to_string();
     if !error.pointer.is_empty() {
-        return field(&error.pointer, text)
-            .map(|span| with_excerpt(&said, span, text))
-            .unwrap_or(said);
+        return field_span(&error.pointer, text)
+            .map(|span| with_excerpt(&message, span, text))
+            .unwrap_or(message);
     }
     let Some(syntax) = syntax_error(text) else {
-        return said;
+        return message;
     };
     // The reader notices a repeated field only after its value, which may be lines later.
-    let root = syntax.is_about_content.then(|| parsed(text)).flatten();
-    let at = syntax.offset_in(text);
-    let said = ScenarioError {
+    let root = syntax.is_about_content.then(|| parse_json(text)).flatten();
+    let offset = syntax.offset_in(text);
+    let span = root
+        .as_ref()
+        .and_then(duplicate_span)
+        .unwrap_or(offset..offset);
+    let error = ScenarioError {
         pointer: String::new(),
         message: syntax.message,
-    }
-    .to_string();
-    with_excerpt(
-        &said,
-        root.as_ref().and_then(repeated).unwrap_or(at..at),
-        text,
-    )
+    };
+    with_excerpt(&error.to_string(), span, text)
 }
 
-/// The same for the text form.
+/// Formats an error in a scenario in the text form.
 pub fn in_text_form(error: &Diagnostic, text: &str) -> String {
     with_excerpt(&error.message, error.span.clone(), text)
 }
 
-fn with_excerpt(said: &str, span: Range<usize>, text: &str) -> String {
+fn with_excerpt(message: &str, span: Range<usize>, text: &str) -> String {
     let (above, before) = text[..span.start].split_at(line_start(text, span.start));
     let (line, column) = (above.matches('\n').count() + 1, before.chars().count() + 1);
     let rest = text[span.start..].lines().next().unwrap_or_default();
     let (wrong, after) = rest.split_at(span.len().min(rest.len()));
     let width = output::error_width().map_or(WIDTH_MAX, |width| width.min(WIDTH_MAX));
     let [source, marks] = excerpt(line, [before, wrong, after], width);
-    let sentence = output::line(said);
+    let sentence = output::escape_line(message);
     format!("line {line}, column {column}: {sentence}{EXCERPT}{source}{EXCERPT}{marks}")
 }
 
-fn line_start(text: &str, at: usize) -> usize {
-    text[..at].rfind('\n').map_or(0, |end| end + 1)
+fn line_start(text: &str, offset: usize) -> usize {
+    text[..offset].rfind('\n').map_or(0, |end| end + 1)
 }
 
-fn parsed(text: &str) -> Option<Value<'_>> {
+fn parse_json(text: &str) -> Option<Value<'_>> {
     let parsed = jsonc_parser::parse_to_ast(text, &Default::default(), &Default::default());
     parsed.ok()?.value
 }
 
-/// The first field that its object already has. Like the reader, it looks at a field's value before its name.
-fn repeated(value: &Value) -> Option<Range<usize>> {
+/// The span of the first duplicate field. Like the reader, it looks at a field's value before its name.
+fn duplicate_span(value: &Value) -> Option<Range<usize>> {
     let mut names = BTreeSet::new();
     match value {
-        Value::Array(list) => list.elements.iter().find_map(repeated),
+        Value::Array(list) => list.elements.iter().find_map(duplicate_span),
         Value::Object(object) => object.properties.iter().find_map(|field| {
             let is_repeated = !names.insert(field.name.as_str());
-            repeated(&field.value).or(is_repeated.then_some(field.start()..field.end()))
+            duplicate_span(&field.value).or(is_repeated.then_some(field.start()..field.end()))
         }),
         _ => None,
     }
 }
 
-/// The field that a JSON pointer names. If it is missing, the object or the list that should have it.
-fn field(pointer: &str, text: &str) -> Option<Range<usize>> {
-    let root = parsed(text)?;
+/// The span of the field at a JSON pointer. If that is missing, the span of the object or list that should have it.
+fn field_span(pointer: &str, text: &str) -> Option<Range<usize>> {
+    let root = parse_json(text)?;
     let (mut value, mut span) = (&root, root.range());
-    for step in pointer.split('/').skip(1) {
-        let step = step.replace("~1", "/").replace("~0", "~");
+    for segment in pointer.split('/').skip(1) {
+        let segment = segment.replace("~1", "/").replace("~0", "~");
         let inner = match value {
             Value::Object(object) => (object.properties.iter())
-                .find(|field| field.name.as_str() == step)
+                .find(|field| field.name.as_str() == segment)
                 .map(|field| (&field.value, field.range())),
-            Value::Array(list) => (step.parse().ok())
+            Value::Array(list) => (segment.parse().ok())
                 .and_then(|index: usize| list.elements.get(index))
                 .map(|entry| (entry, entry.range())),
             _ => None,
@@ -99,18 +98,21 @@ fn field(pointer: &str, text: &str) -> Option<Range<usize>> {
     Some(span.start..span.end)
 }
 
-/// The line and the marks under its wrong part, each at most `width` wide.
+/// The source line and the line of `^`, each at most `width` wide. `parts` are the texts before, in and after the error.
 fn excerpt(number: usize, parts: [&str; 3], width: usize) -> [String; 2] {
-    let [before, wrong, after] = parts.map(|part| output::line(&part.replace('\t', " ")));
+    let [before, wrong, after] = parts.map(|part| output::escape_line(&part.replace('\t', " ")));
     let number = format!("{number:>4}");
-    let room = width.saturating_sub(number.len() + " | ".len());
+    let available = width.saturating_sub(number.len() + " | ".len());
     let rest = format!("{wrong}{after}");
-    // The wrong part and what follows it get at least half of the room.
-    let room_before = room - display_width(&rest).clamp(1, (room / 2).max(1)).min(room);
-    let backwards = shortened(before.chars().rev(), room_before);
+    // The wrong part and what follows it get at least half of the width.
+    let width_before = available
+        - display_width(&rest)
+            .clamp(1, (available / 2).max(1))
+            .min(available);
+    let backwards = truncate(before.chars().rev(), width_before);
     let before: String = backwards.chars().rev().collect();
     let indent = display_width(&before);
-    let rest = shortened(rest.chars(), room.saturating_sub(indent));
+    let rest = truncate(rest.chars(), available.saturating_sub(indent));
     let marks = "^".repeat(display_width(&wrong).min(display_width(&rest)).max(1));
     let gutter = number.len();
     [
@@ -120,12 +122,12 @@ fn excerpt(number: usize, parts: [&str; 3], width: usize) -> [String; 2] {
 }
 
 /// As many of these characters as fit. An ellipsis stands for the others.
-fn shortened(characters: impl Iterator<Item = char>, width: usize) -> String {
+fn truncate(characters: impl Iterator<Item = char>, width: usize) -> String {
     let mut text = String::new();
-    let mut left = width;
+    let mut remaining = width;
     for character in characters {
-        match left.checked_sub(display_width(character.encode_utf8(&mut [0; 4]))) {
-            Some(rest) => left = rest,
+        match remaining.checked_sub(display_width(character.encode_utf8(&mut [0; 4]))) {
+            Some(rest) => remaining = rest,
             None => {
                 while display_width(&text) >= width && text.pop().is_some() {}
                 return text + "…";
@@ -143,7 +145,7 @@ mod tests {
     #[test]
     fn a_pointer_leads_to_its_field_or_to_the_nearest_one_around_it() {
         let text = "{ // \"b\": 0\n a: [1, { 'é/~': 2, b: 3, },], \"b\": 4 }";
-        let at = |pointer| &text[field(pointer, text).unwrap()];
+        let at = |pointer| &text[field_span(pointer, text).unwrap()];
         assert_eq!(at("/b"), "\"b\": 4");
         assert_eq!(at("/a/0"), "1");
         assert_eq!(at("/a/1/é~1~0"), "'é/~': 2");

@@ -1,7 +1,7 @@
-//! Warnings about what has no effect: a `--set` or an `--also`.
+//! Warns about a `--set` or an `--also` that has no effect.
 //!
-//! There is no list of such changes. A change has no effect if the runs are the same without it, so this makes the runs
-//! and compares them. Most changes show in the first few events, and then that costs almost nothing.
+//! A change has no effect if the runs are the same without it, so this module simulates both scenarios and compares the runs.
+//! Most changes show in the first few events, and then that costs almost nothing.
 
 use std::ops::Range;
 use std::sync::Arc;
@@ -16,8 +16,8 @@ use crate::arguments::SeedChoice;
 /// A JSON pointer, and the value to put there.
 type Change = (String, Json);
 
-/// The parts of a scenario that decide what happens in a run. The others are words for readers, or limits.
-const OF_THE_RUN: [&str; 11] = [
+/// The top-level fields that decide what happens in a run. The others are texts for readers, or limits.
+const RUN_FIELDS: [&str; 11] = [
     "seed",
     "preset",
     "regions",
@@ -36,23 +36,23 @@ const SEEDS_MIN: u64 = 100;
 const RECORDS_MAX: usize = 500_000;
 /// Two runs are compared after this many events at a time.
 const EVENTS_AT_ONCE: u32 = 1_000;
-/// How many of the changes are tried.
+/// The most changes of each option that are checked.
 const CHANGES_MAX: usize = 64;
 
-/// Sentences about the changes to a file that have no effect. Each of `also` is made alone, after all of `set`.
-pub fn of_changes(
-    file: &Scenario,
+/// A warning for each change to `base` that has no effect. Each of `also` is applied alone, after all of `set`.
+pub fn warnings(
+    base: &Scenario,
     set: &[Change],
     also: &[Change],
     seeds: &SeedChoice,
 ) -> Vec<String> {
-    let found = find(file, set, also, seeds);
+    let found = find(base, set, also, seeds);
     found.iter().map(NoEffect::sentence).collect()
 }
 
-/// The same for a search. It tries much more than any seeds do, so runs that are the same prove nothing by themselves.
-pub fn in_a_search(file: &Scenario, set: &[Change]) -> Vec<String> {
-    let mut found = find(file, set, &[], &SeedChoice::Own);
+/// The warnings for `explore`. A search tries much more than any seeds do, so equal runs prove nothing by themselves.
+pub fn search_warnings(base: &Scenario, set: &[Change]) -> Vec<String> {
+    let mut found = find(base, set, &[], &SeedChoice::Own);
     found.retain(|found| found.need.is_some() || found.same == Same::Document);
     found.iter().map(NoEffect::sentence).collect()
 }
@@ -62,7 +62,7 @@ struct NoEffect<'a> {
     option: &'static str,
     change: &'a Change,
     same: Same,
-    /// What its field needs, if the scenario lacks that.
+    /// The setting that the changed field depends on, if the scenario lacks it.
     need: Option<String>,
 }
 
@@ -71,7 +71,7 @@ struct NoEffect<'a> {
 enum Same {
     /// The whole document.
     Document,
-    /// All runs that were compared.
+    /// All runs that were compared, which are this many.
     Runs(u64),
 }
 
@@ -85,67 +85,62 @@ impl NoEffect<'_> {
                 format!("all {runs} runs that were compared are the same without it")
             }
         };
-        let (option, change) = (self.option, written(self.change));
+        let (option, change) = (self.option, format_change(self.change));
         format!("{option} {change} has no effect: {why}.")
     }
 }
 
-/// A change as people type it.
-pub fn written((pointer, value): &Change) -> String {
+/// Formats a change as people type it.
+pub fn format_change((pointer, value): &Change) -> String {
     match value {
         Json::String(text) => format!("{pointer}={text}"),
-        other => format!("{pointer}={other}"),
+        _ => format!("{pointer}={value}"),
     }
 }
 
 fn find<'a>(
-    file: &Scenario,
+    base: &Scenario,
     set: &'a [Change],
     also: &'a [Change],
     seeds: &SeedChoice,
 ) -> Vec<NoEffect<'a>> {
     // If a scenario is refused without a change, that change has an effect.
-    let changed = |left_out: Option<usize>, more: Option<&Change>| {
-        let kept = set.iter().enumerate();
-        let kept = kept.filter_map(|(at, change)| (Some(at) != left_out).then_some(change));
-        let changes = kept.chain(more);
+    let changed = |left_out: Option<usize>, extra: Option<&Change>| {
+        let kept = (0..set.len()).filter(|index| Some(*index) != left_out);
+        let changes = kept.map(|index| &set[index]).chain(extra);
         let changes = changes.map(|(pointer, value)| (pointer.as_str(), value.clone()));
-        file.with_all(changes).ok().map(Arc::new)
+        base.with_all(changes).ok().map(Arc::new)
     };
     let no_effect = |option, change: &'a Change, with: Arc<Scenario>, without| {
         Some(NoEffect {
             option,
             change,
-            same: same(&with, &without, seeds)?,
+            same: compare(&with, &without, seeds)?,
             need: unmet_need(&change.0, &with),
         })
     };
-    let tried = |changes: &'a [Change]| {
+    let candidates = |changes: &'a [Change]| {
         let changes = changes.iter().enumerate().take(CHANGES_MAX);
-        changes.filter(|(_, (pointer, _))| is_of_the_run(pointer))
+        changes.filter(|(_, (pointer, _))| affects_run(pointer))
     };
     // A script may set a value to be sure of it. If the file has that value already, all is as the script wants.
-    let is_new = |(pointer, value): &Change| file.document.pointer(pointer) != Some(value);
-    let of_set = tried(set).filter(|(_, change)| is_new(change));
-    let of_set = of_set.filter_map(|(at, change)| {
-        let beside = |more| {
-            no_effect(
-                "--set",
-                change,
-                changed(None, more)?,
-                changed(Some(at), more)?,
-            )
+    let is_new = |(pointer, value): &Change| base.document.pointer(pointer) != Some(value);
+    let of_set = candidates(set).filter(|(_, change)| is_new(change));
+    let of_set = of_set.filter_map(|(index, change)| {
+        let together_with = |extra| {
+            let (with, without) = (changed(None, extra)?, changed(Some(index), extra)?);
+            no_effect("--set", change, with, without)
         };
-        // It may be meant for one of `also`.
-        beside(None).filter(|_| also.iter().all(|more| beside(Some(more)).is_some()))
+        let alone = together_with(None)?;
+        // The change may be meant for one of `also`.
+        let never_matters = also
+            .iter()
+            .all(|extra| together_with(Some(extra)).is_some());
+        never_matters.then_some(alone)
     });
-    let of_also = tried(also).filter_map(|(_, change)| {
-        no_effect(
-            "--also",
-            change,
-            changed(None, Some(change))?,
-            changed(None, None)?,
-        )
+    let of_also = candidates(also).filter_map(|(_, change)| {
+        let (with, without) = (changed(None, Some(change))?, changed(None, None)?);
+        no_effect("--also", change, with, without)
     });
     of_set.chain(of_also).collect()
 }
@@ -160,29 +155,29 @@ fn unmet_need(pointer: &str, scenario: &Scenario) -> Option<String> {
     })
 }
 
-fn is_of_the_run(pointer: &str) -> bool {
+fn affects_run(pointer: &str) -> bool {
     let part = pointer.split('/').nth(1).unwrap_or_default();
     // `as` only names a step.
-    OF_THE_RUN.contains(&part) && !pointer.ends_with("/as")
+    RUN_FIELDS.contains(&part) && !pointer.ends_with("/as")
 }
 
 /// What two scenarios have in common. `None` if they give different runs.
-fn same(one: &Arc<Scenario>, other: &Arc<Scenario>, seeds: &SeedChoice) -> Option<Same> {
-    let (these, those) = (range(one, seeds), range(other, seeds));
-    if these != those || one.names != other.names {
+fn compare(a: &Arc<Scenario>, b: &Arc<Scenario>, seeds: &SeedChoice) -> Option<Same> {
+    let (seeds_a, seeds_b) = (seed_range(a, seeds), seed_range(b, seeds));
+    if seeds_a != seeds_b || a.names != b.names {
         return None;
     }
-    if one.document == other.document {
+    if a.document == b.document {
         return Some(Same::Document);
     }
     let (mut runs, mut records) = (0, 0);
-    for seed in these.start..these.end.max(these.start + SEEDS_MIN) {
-        let [mut one, mut other] = [one, other].map(|of| run::open(Arc::clone(of), seed));
-        if !are_equal(one.as_mut(), other.as_mut()) {
+    for seed in seeds_a.start..seeds_a.end.max(seeds_a.start + SEEDS_MIN) {
+        let [mut a, mut b] = [a, b].map(|scenario| run::open(Arc::clone(scenario), seed));
+        if !are_equal(a.as_mut(), b.as_mut()) {
             return None;
         }
         runs += 1;
-        records += one.records().len();
+        records += a.records().len();
         if records >= RECORDS_MAX {
             break;
         }
@@ -191,23 +186,24 @@ fn same(one: &Arc<Scenario>, other: &Arc<Scenario>, seeds: &SeedChoice) -> Optio
 }
 
 /// Whether two runs have the same records and the same verdicts. They go on only until they differ.
-fn are_equal(one: &mut dyn Run, other: &mut dyn Run) -> bool {
+fn are_equal(a: &mut dyn Run, b: &mut dyn Run) -> bool {
     let mut compared = 0;
-    while one.ended().is_none() || other.ended().is_none() {
-        one.look_ahead(EVENTS_AT_ONCE);
-        other.look_ahead(EVENTS_AT_ONCE);
-        let known = one.records().len().min(other.records().len());
-        if one.records()[compared..known] != other.records()[compared..known] {
+    while a.ended().is_none() || b.ended().is_none() {
+        a.look_ahead(EVENTS_AT_ONCE);
+        b.look_ahead(EVENTS_AT_ONCE);
+        let known = a.records().len().min(b.records().len());
+        if a.records()[compared..known] != b.records()[compared..known] {
             return false;
         }
         compared = known;
     }
-    let verdicts = |run: &dyn Run| Vec::from_iter(Promise::all().map(|it| run.foreseen(it)));
-    one.records().len() == other.records().len() && verdicts(one) == verdicts(other)
+    let verdicts =
+        |run: &dyn Run| Vec::from_iter(Promise::all().map(|promise| run.foreseen(promise)));
+    a.records().len() == b.records().len() && verdicts(a) == verdicts(b)
 }
 
 /// The seeds to run.
-pub fn range(scenario: &Scenario, seeds: &SeedChoice) -> Range<u64> {
+pub fn seed_range(scenario: &Scenario, seeds: &SeedChoice) -> Range<u64> {
     match seeds {
         SeedChoice::Own => scenario.seed..scenario.seed + 1,
         SeedChoice::One(seed) => *seed..seed + 1,

@@ -1,4 +1,4 @@
-//! A scenario's file, in JSON or in the text form, or a URL of the playground in its place, and what may be wrong with it.
+//! Loads a scenario from a file (JSON or the text form), a built-in story or a playground URL, and warns about likely mistakes.
 
 use std::ffi::OsStr;
 use std::path::Path;
@@ -16,23 +16,23 @@ use crate::arguments::SeedChoice;
 use crate::input::stories::{self, EntryKind};
 use crate::input::url::PlaygroundUrl;
 use crate::input::{excerpt, no_effect};
-use crate::{changed, shown, warn_of};
+use crate::{apply_changes, display_name, warn};
 
-/// What a file holds.
+/// A loaded scenario, with its source text.
 pub struct ScenarioFile {
     pub scenario: Scenario,
     pub text: String,
-    /// If it is in the text form.
-    figure: Option<Compiled>,
-    /// The older edition of its preset that it runs with, if the newest one refuses it.
+    /// The compiler's output, if the source is in the text form.
+    compiled: Option<Compiled>,
+    /// The older edition of its preset that the scenario runs with, if the newest one rejects it.
     pub older_preset: Option<String>,
-    /// The fragment of its URL, if the playground has made it.
+    /// The URL fragment, if the scenario comes from the playground.
     pub fragment: Option<String>,
 }
 
 impl ScenarioFile {
-    /// Its scenario with the changes of `--set`. `seed` is that of `--seed`, which the caller applies.
-    pub fn changed(
+    /// Returns the scenario with the changes of `--set`. `seed` is the value of `--seed`, which the caller applies.
+    pub fn with_changes(
         &self,
         changes: &[(String, Json)],
         seed: Option<u64>,
@@ -40,54 +40,53 @@ impl ScenarioFile {
         if self.fragment.is_some() {
             PlaygroundUrl::reject_overrides(changes, seed)?;
         }
-        changed(&self.scenario, changes)
+        apply_changes(&self.scenario, changes)
     }
 
-    /// How it was read, if it is in the text form.
+    /// A summary of how the text form was understood.
     pub fn summary(&self) -> Option<&str> {
-        Some(&self.figure.as_ref()?.summary)
+        Some(&self.compiled.as_ref()?.summary)
     }
 
-    /// Says which event its run contradicts, if any. An unmet `expect` is part of the scenario, and is checked with that.
+    /// An error if the run contradicts an event of the text form. An unmet `expect` is part of the scenario, and is checked there.
     pub fn false_event(&self) -> Option<String> {
-        let figure = self
-            .figure
-            .as_ref()
-            .filter(|figure| figure.truth == Truth::FalseEvent)?;
-        Some(format!("line {} is false", figure.unmet.as_ref()?.line))
+        let compiled = self.compiled.as_ref()?;
+        let line = compiled.unmet.as_ref()?.line;
+        (compiled.truth == Truth::FalseEvent).then(|| format!("line {line} is false"))
     }
 
-    fn unmet(&self) -> Option<Refusal> {
-        self.figure.as_ref()?.unmet.clone().map(Refusal::TextForm)
+    /// The line of the text form that the run contradicts, if any.
+    fn false_line(&self) -> Option<LoadError> {
+        self.compiled
+            .as_ref()?
+            .unmet
+            .clone()
+            .map(LoadError::TextForm)
     }
 
-    /// The moment of its still picture, if it is in the text form.
-    pub fn still(&self) -> Option<SimTime> {
-        self.figure.as_ref().map(|figure| figure.picture_at)
+    /// The time that a picture shows, if the source is in the text form.
+    pub fn picture_time(&self) -> Option<SimTime> {
+        self.compiled.as_ref().map(|compiled| compiled.picture_at)
     }
 
-    /// Says what may be wrong with its scenario, which options may have changed. Call it before the runs, which can take long.
+    /// Prints and returns the warnings about `scenario`, which options may have changed. Call it before the slow runs.
     pub fn warn(&self, file: &str, scenario: &Scenario, seeds: &SeedChoice) -> Vec<Warning> {
         if self.fragment.is_some() {
             // These warnings are for the author of a file.
             return Vec::new();
         }
-        let warnings = warning::of_scenario(scenario, no_effect::range(scenario, seeds), u32::MAX);
+        let warnings =
+            warning::of_scenario(scenario, no_effect::seed_range(scenario, seeds), u32::MAX);
         // After `--set`, the lines of a text no longer tell what happens.
-        let seedless = |scenario: &Scenario| scenario.with("/seed", 0.into()).map(|it| it.document);
-        match self
-            .figure
-            .as_ref()
-            .filter(|_| seedless(scenario) == seedless(&self.scenario))
+        let seedless =
+            |scenario: &Scenario| scenario.with("/seed", 0.into()).map(|new| new.document);
+        if let Some(compiled) = &self.compiled
+            && seedless(scenario) == seedless(&self.scenario)
         {
-            Some(figure) => warn_of(
-                file,
-                figure
-                    .warnings(&warnings)
-                    .iter()
-                    .map(|it| excerpt::in_text_form(it, &self.text)),
-            ),
-            None => warn_of(file, warnings.iter().map(ToString::to_string)),
+            let located = |warning: &Diagnostic| excerpt::in_text_form(warning, &self.text);
+            warn(file, compiled.warnings(&warnings).iter().map(located));
+        } else {
+            warn(file, warnings.iter().map(ToString::to_string));
         }
         warnings
     }
@@ -98,21 +97,21 @@ pub fn load(file: &OsStr) -> Result<ScenarioFile, String> {
     let Some(url) = PlaygroundUrl::read(file)? else {
         return load_file(file);
     };
-    warn_of(&shown(file), url.warnings());
+    warn(&display_name(file), url.warnings());
     let scenario = Scenario::clone(&url.opened.scenario);
     Ok(ScenarioFile {
         text: scenario.to_text() + "\n",
         scenario,
-        figure: None,
+        compiled: None,
         older_preset: None,
         fragment: Some(url.address.to_string()),
     })
 }
 
-/// Reads no more bytes than a scenario may have.
+/// Loads a file or a built-in story. It reads no more bytes than a scenario may have.
 fn load_file(file: &OsStr) -> Result<ScenarioFile, String> {
     let bytes = stories::read(file, EntryKind::Scenario, FILE_BYTES)?;
-    let refused = |why: String| format!("{}: {why}", shown(file));
+    let in_file = |why: String| format!("{}: {why}", display_name(file));
     let text = match text::file::text(&bytes) {
         // Such a file was not read to its end, so its last character may be cut.
         Ok(_) | Err(Unreadable::Encoding { .. }) if bytes.len() > FILE_BYTES => Err(format!(
@@ -124,68 +123,72 @@ fn load_file(file: &OsStr) -> Result<ScenarioFile, String> {
         ),
         text => text.map_err(|why| why.said("a scenario is plain text")),
     };
-    let text = text.map_err(refused)?;
+    let text = text.map_err(in_file)?;
     let is_text_form = is_in_text_form(file, &text);
     if is_text_form {
         // These come before an error, since they may be its cause.
-        let lint_warnings = text_form::lint(&text);
-        warn_of(
-            &shown(file),
-            lint_warnings
-                .iter()
-                .map(|it| excerpt::in_text_form(it, &text)),
+        let located = |warning: &Diagnostic| excerpt::in_text_form(warning, &text);
+        warn(
+            &display_name(file),
+            text_form::lint(&text).iter().map(located),
         );
     }
-    let newest = read(&text, is_text_form);
-    let objection = match &newest {
-        Ok((source, _)) => source.unmet(),
-        Err(refusal) => Some(refusal.clone()),
+    // If the newest edition of its preset rejects the scenario, an older edition may still open it.
+    let newest = parse(&text, is_text_form);
+    let newest_error = match &newest {
+        Ok((source, _)) => source.false_line(),
+        Err(error) => Some(error.clone()),
     };
-    let older = |edition| {
-        let text = text_form::with_edition(&text, edition).filter(|_| edition < NEWEST_EDITION)?;
-        let (mut source, truth) = read(&text, is_text_form).ok()?;
+    let parse_older = |edition| {
+        let text = text_form::with_edition(&text, edition)?;
+        if edition >= NEWEST_EDITION {
+            return None;
+        }
+        let (mut source, truth) = parse(&text, is_text_form).ok()?;
         source.older_preset = text_form::preset_of(&text);
         Some((source, truth))
     };
-    let source = text_form::best_edition(&text, newest, Truth::FalseVerdict, older)
-        .map_err(|refusal| refused(refusal.in_words(&text)))?;
-    if let Some((preset, objection)) = source.older_preset.as_ref().zip(objection) {
-        let why = objection.in_words(&text);
-        warn_of(
-            &shown(file),
+    let source = text_form::best_edition(&text, newest, Truth::FalseVerdict, parse_older)
+        .map_err(|error| in_file(error.describe(&text)))?;
+    if let Some((preset, newest_error)) = source.older_preset.as_ref().zip(newest_error) {
+        let why = newest_error.describe(&text);
+        warn(
+            &display_name(file),
             [format!(
                 "this runs with {preset}, an older edition of its preset. To keep that, write {preset} in the file. The newest edition rejects it: {why}"
             )],
         );
     }
-    let doubt = if is_text_form {
-        source.unmet().map(|unmet| unmet.in_words(&source.text))
+    let warning = if is_text_form {
+        source
+            .false_line()
+            .map(|error| error.describe(&source.text))
     } else {
-        warning::of_text(&text).map(|doubt| doubt.to_string())
+        warning::of_text(&text).map(|warning| warning.to_string())
     };
-    warn_of(&shown(file), doubt);
+    warn(&display_name(file), warning);
     Ok(source)
 }
 
 #[derive(Clone)]
-enum Refusal {
+enum LoadError {
     TextForm(Diagnostic),
     Json(ScenarioError),
 }
 
-impl Refusal {
-    /// With an excerpt of the text, and with an edit that makes a false line true. The search for that takes time.
-    fn in_words(self, text: &str) -> String {
+impl LoadError {
+    /// Formats the error with an excerpt, and with an edit that makes a false line true. The search for that edit takes time.
+    fn describe(self, text: &str) -> String {
         match self {
-            Refusal::Json(error) => excerpt::located(&error, text),
-            Refusal::TextForm(mut error) => {
+            LoadError::Json(error) => excerpt::located(&error, text),
+            LoadError::TextForm(mut error) => {
                 if let Some(suggestion) = text_form::suggest(text) {
-                    let stop = if error.message.ends_with(['.', '?']) {
+                    let full_stop = if error.message.ends_with(['.', '?']) {
                         ""
                     } else {
                         "."
                     };
-                    error.message += &format!("{stop} {suggestion}");
+                    error.message += &format!("{full_stop} {suggestion}");
                 }
                 excerpt::in_text_form(&error, text)
             }
@@ -193,39 +196,37 @@ impl Refusal {
     }
 }
 
-fn read(text: &str, is_text_form: bool) -> Result<(ScenarioFile, Truth), Refusal> {
-    let (scenario, figure) = if is_text_form {
-        let figure = text_form::read_playable(text).map_err(Refusal::TextForm)?;
-        (figure.scenario.clone(), Some(figure))
+fn parse(text: &str, is_text_form: bool) -> Result<(ScenarioFile, Truth), LoadError> {
+    let (scenario, compiled) = if is_text_form {
+        let compiled = text_form::read_playable(text).map_err(LoadError::TextForm)?;
+        (compiled.scenario.clone(), Some(compiled))
     } else {
-        (
-            Scenario::from_typed(text.as_bytes()).map_err(Refusal::Json)?,
-            None,
-        )
+        let scenario = Scenario::from_typed(text.as_bytes()).map_err(LoadError::Json)?;
+        (scenario, None)
     };
-    let truth = figure.as_ref().map_or(Truth::True, |figure| figure.truth);
-    Ok((
-        ScenarioFile {
-            scenario,
-            text: text.to_owned(),
-            figure,
-            older_preset: None,
-            fragment: None,
-        },
-        truth,
-    ))
+    let truth = compiled
+        .as_ref()
+        .map_or(Truth::True, |compiled| compiled.truth);
+    let source = ScenarioFile {
+        scenario,
+        text: text.to_owned(),
+        compiled,
+        older_preset: None,
+        fragment: None,
+    };
+    Ok((source, truth))
 }
 
-/// A text that begins with a mistake does not show its form. Then the ending of its file does, or a line that names replicas.
+/// Whether to parse a text as the text form. If it begins with a mistake, the extension or a line that names replicas decides.
 fn is_in_text_form(file: &OsStr, text: &str) -> bool {
-    let ending = Path::new(file).extension().unwrap_or_default();
+    let extension = Path::new(file).extension().unwrap_or_default();
     let names_replicas = |line: &str| {
         let first = line.split_whitespace().next();
         matches!(first, Some("leader" | "leaders" | "leaderless" | "chain"))
     };
-    let has_sign =
-        || ending.eq_ignore_ascii_case(text_form::EXTENSION) || text.lines().any(names_replicas);
-    text_form::is_text_form(text) || (!begins_as_json(text) && has_sign())
+    let has_hint =
+        || extension.eq_ignore_ascii_case(text_form::EXTENSION) || text.lines().any(names_replicas);
+    text_form::is_text_form(text) || (!begins_as_json(text) && has_hint())
 }
 
 /// Whether a brace comes first, after any comments.

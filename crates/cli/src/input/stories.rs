@@ -1,4 +1,5 @@
-//! The library, built into the command: stories, exercises, puzzles, known figures and histories.
+//! The library that is built into the binary: stories, exercises, puzzles, known figures and histories.
+//! The name of an entry can stand in for a FILE argument.
 
 use std::ffi::OsStr;
 use std::path::Path;
@@ -9,14 +10,14 @@ use replication::primitives::time::SimTime;
 use serde::Deserialize;
 
 use crate::output::Text;
-use crate::{bytes_of, shown};
+use crate::{display_name, read_bytes};
 use text::suggestion::nearest;
 
 static SCENARIOS: Dir = include_dir!("$CARGO_MANIFEST_DIR/../../scenarios");
 static FIGURES: Dir = include_dir!("$CARGO_MANIFEST_DIR/../../figures");
 static PUZZLES: Dir = include_dir!("$CARGO_MANIFEST_DIR/../../puzzles");
 static HISTORIES: Dir = include_dir!("$CARGO_MANIFEST_DIR/../../histories");
-/// A new entry gets a line in this file, so Cargo notices it.
+/// A new entry always changes this file, so Cargo rebuilds and embeds it.
 static INDEX: LazyLock<Index> = LazyLock::new(|| {
     let index = include_str!("../../../../web/stories/index.json");
     serde_json::from_str(index).expect("the index of the library is valid")
@@ -82,7 +83,7 @@ pub fn names() -> Vec<&'static str> {
     entries().map(|(_, story)| &*story.file).collect()
 }
 
-/// The scenarios by chapter, a line for each. Scripts run each of these lines, so the histories stand apart.
+/// The output of `replicascope stories`: a line for each scenario. Scripts run each of these lines, so the histories are apart.
 pub fn list() -> Text {
     let of_kind = |kind| entries().filter(move |(chapter, _)| chapter.folder.kind() == kind);
     let rows = of_kind(EntryKind::Scenario)
@@ -102,11 +103,11 @@ pub fn text(name: &str) -> Result<&'static str, String> {
     found.ok_or_else(|| format!("{name:?} is not a story. {}", hint(name, None)))
 }
 
-/// The content of a FILE on the command line, or of the entry that it stands for.
+/// Reads a FILE argument, or the entry that it stands for.
 pub fn read(file: &OsStr, wanted: EntryKind, bytes_max: usize) -> Result<Vec<u8>, String> {
-    let name = shown(file);
-    match instead_of(file) {
-        None => bytes_of(file, bytes_max).map_err(|error| error + &advice(file, wanted)),
+    let name = display_name(file);
+    match entry_for(file) {
+        None => read_bytes(file, bytes_max).map_err(|error| error + &advice(file, wanted)),
         Some((kind, text)) if kind == wanted => Ok(text.into()),
         Some((EntryKind::History, _)) => Err(format!(
             "{name} is a history, and not a scenario. To check it, run: replicascope history {name}"
@@ -119,15 +120,16 @@ pub fn read(file: &OsStr, wanted: EntryKind, bytes_max: usize) -> Result<Vec<u8>
 
 /// The moment that the gallery shows of the story that a FILE stands for, if the index names one.
 pub fn key_moment(file: &OsStr) -> Option<SimTime> {
-    instead_of(file)?;
+    entry_for(file)?;
     let ms = entries().find(|(_, story)| *file == *story.file)?.1.at_ms?;
     Some(SimTime((ms * 1000.0).round() as u64))
 }
 
-/// The entry that a FILE stands for. Anything that can be read under this name comes first.
-fn instead_of(file: &OsStr) -> Option<(EntryKind, &'static str)> {
+/// The entry that a FILE stands for. A real file of the same name takes precedence.
+fn entry_for(file: &OsStr) -> Option<(EntryKind, &'static str)> {
     let path = Path::new(file);
-    find(file.to_str()?).filter(|_| !path.exists() || path.is_dir())
+    let entry = find(file.to_str()?)?;
+    (!path.exists() || path.is_dir()).then_some(entry)
 }
 
 /// What to add to the error for a FILE that can't be read, if it may have been meant as an entry.
@@ -157,14 +159,14 @@ fn find(name: &str) -> Option<(EntryKind, &'static str)> {
 
 fn hint(name: &str, wanted: Option<EntryKind>) -> String {
     let fitting =
-        entries().filter(|(chapter, _)| wanted.is_none_or(|it| it == chapter.folder.kind()));
+        entries().filter(|(chapter, _)| wanted.is_none_or(|kind| kind == chapter.folder.kind()));
     let names = Vec::from_iter(fitting.map(|(_, story)| &*story.file));
-    let (one, many) = match wanted {
+    let (singular, plural) = match wanted {
         Some(EntryKind::History) => ("history", "histories"),
         _ => ("story", "stories"),
     };
     match nearest(name, &names) {
-        Some(near) => format!("Did you mean the {one} {near}?"),
-        None => format!("For the names of the {many}, run: replicascope stories"),
+        Some(near) => format!("Did you mean the {singular} {near}?"),
+        None => format!("For the names of the {plural}, run: replicascope stories"),
     }
 }

@@ -1,4 +1,4 @@
-//! A URL of the playground in place of a file. The web app's own code opens it, so both give the same run.
+//! Opens a playground URL that is given in place of a file. The web app's own code does it, so both give the same run.
 
 use std::ffi::OsStr;
 use std::path::Path;
@@ -9,27 +9,25 @@ use app_logic::store::PageState;
 use serde_json::Value as Json;
 use text::address::{PLAYGROUND, refusal};
 
-use crate::{run_to_the_end, shown};
+use crate::{display_name, run_to_end};
 
-/// What a URL names.
+/// A parsed URL, and the scenario that it opens.
 pub struct PlaygroundUrl {
     pub address: Address,
     pub opened: Opened,
 }
 
 impl PlaygroundUrl {
-    /// Opens an argument that is such a URL, its fragment, or that without the `#`. A file of the same name comes first.
+    /// Opens such a URL or its fragment, with or without the `#`. A file of the same name takes precedence.
     pub fn read(argument: &OsStr) -> Result<Option<Self>, String> {
-        let Some(text) = argument.to_str().filter(|_| !Path::new(argument).is_file()) else {
-            return Ok(None);
-        };
-        let url = match text.trim() {
+        let url = match argument.to_str().unwrap_or_default().trim() {
+            _ if Path::new(argument).is_file() => return Ok(None),
             text if text.split('?').next() == Some(PLAYGROUND) => format!("#{text}"),
             text if is_url(text) => text.to_owned(),
             _ => return Ok(None),
         };
         let (address, opened) =
-            open_playground(&url).map_err(|why| format!("{}: {why}", shown(argument)))?;
+            open_playground(&url).map_err(|why| format!("{}: {why}", display_name(argument)))?;
         Ok(Some(PlaygroundUrl { address, opened }))
     }
 
@@ -45,21 +43,18 @@ impl PlaygroundUrl {
     pub fn state(&self) -> PageState {
         let scenario = &self.opened.scenario;
         let empty = PageState::open(scenario.clone(), scenario.seed, "".into());
-        let state = self
-            .opened
-            .edit(playground::OPENING.into())
-            .apply(&empty)
-            .state;
+        let edit = self.opened.edit(playground::OPENING.into());
+        let state = edit.apply(&empty).state;
         state.run.simulate_to_end();
         state
     }
 
-    /// What to say about each part of the URL that is not used, and about a run that is not the one that its maker saw.
+    /// A warning for each part of the URL that is not used, and for a run that differs from the one that its author saw.
     pub fn warnings(&self) -> Vec<String> {
-        let has_others = self.address.beside.is_some() || self.address.often.is_some();
-        let others = has_others
+        let has_other_runs = self.address.beside.is_some() || self.address.often.is_some();
+        let other_runs = has_other_runs
             .then(|| "beside and often are not used: this is the first run only".to_owned());
-        let mut warnings = Vec::from_iter(others);
+        let mut warnings = Vec::from_iter(other_runs);
         let Opened {
             scenario,
             playground,
@@ -67,7 +62,7 @@ impl PlaygroundUrl {
             ..
         } = &self.opened;
         warnings.extend_from_slice(&self.opened.warnings);
-        let mut run = run_to_the_end(scenario, scenario.seed);
+        let mut run = run_to_end(scenario, scenario.seed);
         warnings.extend(
             playground
                 .iter()

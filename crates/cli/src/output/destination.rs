@@ -1,4 +1,4 @@
-//! Where the result of a command goes, and who reads it.
+//! Decides where a command's result goes (a file or standard output), and whether it is for people or for programs.
 
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
@@ -12,44 +12,44 @@ use crate::output::{self, Audience, Text, files};
 
 pub struct Destination {
     pub audience: Audience,
-    /// Without a file, it is the standard output.
+    /// `None` for standard output.
     file: Option<PathBuf>,
 }
 
 impl Destination {
-    /// Refuses a file that can't take the result. Call it before the work, which can take long.
+    /// Fails if the output file can't be written or is an input. Call it before the work, which can take long.
     pub fn of(command: &CliCommand) -> Result<Self, String> {
-        let one = slice::from_ref;
+        let single = slice::from_ref;
         let (is_data, file, inputs): (bool, Option<&Path>, &[OsString]) = match command {
-            CliCommand::Run(it) => {
-                let is_data = it.output.format != RunFormat::Text;
-                (is_data, it.output.file(), one(&it.file))
+            CliCommand::Run(args) => {
+                let is_data = args.output.format != RunFormat::Text;
+                (is_data, args.output.file(), single(&args.file))
             }
             CliCommand::Check { files, output } => (false, output.file(), files),
-            CliCommand::Translate { file, output } => (true, output.file(), one(file)),
-            CliCommand::Survey(it) => {
-                let is_data = it.output.format != SurveyFormat::Text;
-                (is_data, it.output.file(), &it.files)
+            CliCommand::Translate { file, output } => (true, output.file(), single(file)),
+            CliCommand::Survey(args) => {
+                let is_data = args.output.format != SurveyFormat::Text;
+                (is_data, args.output.file(), &args.files)
             }
-            CliCommand::Merge(it) => {
-                let is_data = it.output.format != SurveyFormat::Text;
-                (is_data, it.output.file(), &it.files)
+            CliCommand::Merge(args) => {
+                let is_data = args.output.format != SurveyFormat::Text;
+                (is_data, args.output.file(), &args.files)
             }
-            CliCommand::Fixes(it) => {
-                let is_data = it.output.format != ReportFormat::Text;
-                (is_data, it.output.file(), one(&it.file))
+            CliCommand::Fixes(args) => {
+                let is_data = args.output.format != ReportFormat::Text;
+                (is_data, args.output.file(), single(&args.file))
             }
-            CliCommand::History(it) => {
-                let is_data = it.output.format != ReportFormat::Text;
-                (is_data, it.output.file(), one(&it.file))
+            CliCommand::History(args) => {
+                let is_data = args.output.format != ReportFormat::Text;
+                (is_data, args.output.file(), single(&args.file))
             }
-            CliCommand::Lag(it) => {
-                let is_data = it.output.format != ReportFormat::Text;
-                (is_data, it.output.file(), one(&it.file))
+            CliCommand::Lag(args) => {
+                let is_data = args.output.format != ReportFormat::Text;
+                (is_data, args.output.file(), single(&args.file))
             }
             CliCommand::Catalogue { file, output } => {
                 let is_data = output.format != CatalogueFormat::Text;
-                (is_data, output.file(), one(file))
+                (is_data, output.file(), single(file))
             }
             CliCommand::Stories { name, output } | CliCommand::Presets { name, output } => {
                 (name.is_some(), output.file(), &[])
@@ -58,11 +58,11 @@ impl Destination {
             | CliCommand::Man { output }
             | CliCommand::Licences { output } => (true, output.file(), &[]),
             // These write their files themselves, and print an answer or the names of the files.
-            CliCommand::Explore(it) => {
-                let is_data = it.output.format != AnswerFormat::Text || it.prints_the_run();
+            CliCommand::Explore(args) => {
+                let is_data = args.output.format != AnswerFormat::Text || args.prints_the_run();
                 (is_data, None, &[])
             }
-            CliCommand::Questions(it) => (it.printed().is_some(), None, &[]),
+            CliCommand::Questions(args) => (args.stdout_format().is_some(), None, &[]),
             CliCommand::Picture(_) | CliCommand::Gallery { .. } => (false, None, &[]),
         };
         if let Some(file) = file {
@@ -78,7 +78,7 @@ impl Destination {
         })
     }
 
-    pub fn deliver(&self, result: &Text) -> Result<(), String> {
+    pub fn write(&self, result: &Text) -> Result<(), String> {
         match &self.file {
             Some(file) => files::write(&[(file.clone(), result.plain(self.audience).into())]),
             None => output::print(result, self.audience),

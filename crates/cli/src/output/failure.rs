@@ -6,22 +6,21 @@ use replication::run::Run;
 use serde::Serialize;
 use text::language::sentences;
 
-use crate::output::report::Ms;
-use crate::output::violation::Cause;
-use crate::output::{Text, UNSURE};
+use crate::output::cause::Cause;
+use crate::output::{Ms, Text, UNSURE};
 
 /// The writes or the reads that one rule has stopped.
 #[derive(Debug, Serialize)]
 pub struct FailedRequests {
     /// `write` or `read`.
     pub operation: &'static str,
-    /// The rule.
+    /// The rule of the protocol that stopped them, such as `needs_majority`.
     pub rule: &'static str,
-    /// How many there are. The other fields are about the first.
+    /// The number of such requests. The fields below are about the first one.
     pub count: u32,
-    /// How it went wrong.
+    /// `refused`, `timed_out`, `stalled` or `pending`.
     pub symptom: &'static str,
-    /// Its client.
+    /// The name of the client.
     pub client: String,
     /// When it began, in simulated time.
     pub at_us: u64,
@@ -37,7 +36,7 @@ pub struct FailedRequests {
 }
 
 impl FailedRequests {
-    /// `first` is the first of `count` failures, and `opening` all that is said about it before its faults.
+    /// `first` is the first of `count` failures, and `opening` is its explanation up to the list of faults.
     pub fn of(run: &dyn Run, first: &Failure, count: u32, opening: String, cause: Cause) -> Self {
         FailedRequests {
             operation: if first.is_write() { "write" } else { "read" },
@@ -68,7 +67,7 @@ impl FailedRequests {
         }
     }
 
-    /// Writes it as a report writes a broken promise.
+    /// Writes the entry for a report, in the layout of a broken promise.
     pub fn write(&self, text: &mut Text) {
         text.label(UNSURE, "OUTAGE", 9);
         writeln!(text, "{}", self.headline());

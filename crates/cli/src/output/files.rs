@@ -1,7 +1,7 @@
-//! Every file that the command writes leaves through here.
+//! All file writes of the command.
 //!
-//! None is ever half written: each is made beside its place, and all are renamed at the end. A file that is replaced keeps
-//! its mode and the links that lead to it. A read-only file is not replaced.
+//! No file is ever half written: each is written to a temporary file beside its target, and all are renamed at the end. A file
+//! that is replaced keeps its mode and the links that lead to it. A read-only file is not replaced.
 
 use std::ffi::OsStr;
 use std::fs::{self, File, Metadata};
@@ -11,15 +11,15 @@ use std::process;
 
 use same_file::Handle;
 
-use crate::shown;
+use crate::display_name;
 
 /// How many symbolic links may lead to a file, as in Linux.
 const LINKS_MAX: usize = 40;
 
-/// Refuses an `--output` that can't take a file, or at which one would destroy an input.
+/// Fails if `--output` can't be written, or would overwrite an input.
 pub fn check_output(path: &Path, inputs: &[impl AsRef<OsStr>]) -> Result<(), String> {
     let mut inputs = inputs.iter().map(AsRef::<OsStr>::as_ref);
-    let why = match obstacle(path) {
+    let why = match why_unwritable(path) {
         Some(why) => why,
         None if inputs.any(|input| is_same_file(input, path.as_os_str())) => "it is the input file",
         None => return Ok(()),
@@ -27,7 +27,8 @@ pub fn check_output(path: &Path, inputs: &[impl AsRef<OsStr>]) -> Result<(), Str
     Err(format!("--output: {path:?} is not allowed: {why}"))
 }
 
-fn obstacle(path: &Path) -> Option<&'static str> {
+/// Why no file can be written at this path, if there is a reason.
+fn why_unwritable(path: &Path) -> Option<&'static str> {
     let folder = path.parent().filter(|folder| *folder != Path::new(""));
     if folder.is_some_and(|folder| !folder.is_dir()) {
         return Some("its folder does not exist");
@@ -36,7 +37,7 @@ fn obstacle(path: &Path) -> Option<&'static str> {
     if old.is_dir() {
         return Some("it exists and is not a file");
     }
-    // To rename a draft, the system asks only for the right to change the folder.
+    // A rename needs only the right to change the folder, so the file's own permissions are checked here.
     let is_denied = || {
         let opened = File::options().write(true).open(path);
         opened.is_err_and(|error| error.kind() == ErrorKind::PermissionDenied)
@@ -62,80 +63,83 @@ fn handle(path: &Path) -> Option<Handle> {
 
 /// Writes all of these files, or none.
 pub fn write(files: &[(PathBuf, Vec<u8>)]) -> Result<(), String> {
-    let failed = |path: &Path, why: String| format!("{}: {why}", shown(path.as_os_str()));
-    let (mut drafts, mut direct) = (Vec::new(), Vec::new());
-    for (number, (path, content)) in files.iter().enumerate() {
-        if let Some(why) = obstacle(path) {
+    let failed = |path: &Path, why: String| format!("{}: {why}", display_name(path.as_os_str()));
+    let (mut temps, mut in_place) = (Vec::new(), Vec::new());
+    for (index, (path, content)) in files.iter().enumerate() {
+        if let Some(why) = why_unwritable(path) {
             return Err(failed(path, why.to_owned()));
         }
-        match Draft::new(path, number, content).map_err(|why| failed(path, why.to_string()))? {
-            Some(draft) => drafts.push((path, draft)),
-            None => direct.push((path, content)),
+        match TempFile::new(path, index, content).map_err(|why| failed(path, why.to_string()))? {
+            Some(temp) => temps.push((path, temp)),
+            None => in_place.push((path, content)),
         }
     }
-    for (path, content) in direct {
-        write_into(path, content).map_err(|why| failed(path, why.to_string()))?;
+    for (path, content) in in_place {
+        write_in_place(path, content).map_err(|why| failed(path, why.to_string()))?;
     }
-    for (path, draft) in drafts {
-        fs::rename(&draft.path, &draft.target).map_err(|why| failed(path, why.to_string()))?;
+    for (path, temp) in temps {
+        fs::rename(&temp.path, &temp.target).map_err(|why| failed(path, why.to_string()))?;
     }
     Ok(())
 }
 
-/// Writes to what can't be replaced.
-fn write_into(path: &Path, content: &[u8]) -> io::Result<()> {
-    match own_stream(path) {
+/// Writes in place, to what can't be replaced.
+fn write_in_place(path: &Path, content: &[u8]) -> io::Result<()> {
+    match standard_stream(path) {
         Some(mut stream) => stream.as_file_mut().write_all(content),
         None => fs::write(path, content),
     }
 }
 
 /// The standard output or error, if it is a file and a link such as `/dev/stdout` leads to it. More is printed there later.
-fn own_stream(path: &Path) -> Option<Handle> {
-    let file = handle(path).filter(|_| path.is_symlink())?;
+fn standard_stream(path: &Path) -> Option<Handle> {
+    if !path.is_symlink() {
+        return None;
+    }
+    let file = handle(path)?;
     let streams = [Handle::stdout(), Handle::stderr()];
-    streams.into_iter().flatten().find(|it| *it == file)
+    streams.into_iter().flatten().find(|stream| *stream == file)
 }
 
-/// A file beside its place. It is removed unless it was renamed.
-struct Draft {
+/// A temporary file beside its target. Dropping it removes it, unless it was renamed.
+struct TempFile {
     path: PathBuf,
     target: PathBuf,
 }
 
-impl Draft {
+impl TempFile {
     /// `None` for what can't be replaced: a device, a pipe, or a file in a folder that takes no new files.
-    fn new(place: &Path, number: usize, content: &[u8]) -> io::Result<Option<Draft>> {
-        let (old, target) = (place.metadata().ok(), behind_links(place)?);
-        if old.is_some() && (!target.is_file() || own_stream(place).is_some()) {
+    fn new(output: &Path, index: usize, content: &[u8]) -> io::Result<Option<TempFile>> {
+        let (old, target) = (output.metadata().ok(), resolve_links(output)?);
+        if old.is_some() && (!target.is_file() || standard_stream(output).is_some()) {
             return Ok(None);
         }
-        let path = target.with_file_name(format!(".replicascope-{}-{number}", process::id()));
+        let path = target.with_file_name(format!(".replicascope-{}-{index}", process::id()));
         let mut file = match File::create_new(&path) {
             Err(why) if old.is_some() && why.kind() == ErrorKind::PermissionDenied => {
                 return Ok(None);
             }
             made => made?,
         };
-        let draft = Draft { path, target };
+        let temp = TempFile { path, target };
         if let Some(old) = old {
-            take_rights(&file, &old)?;
+            copy_permissions(&file, &old)?;
         }
         file.write_all(content)?;
         // Some disks say only now that they are full.
         file.sync_all()?;
-        Ok(Some(draft))
+        Ok(Some(temp))
     }
 }
 
-impl Drop for Draft {
+impl Drop for TempFile {
     fn drop(&mut self) {
         let _ = fs::remove_file(&self.path);
     }
 }
 
-/// Where symbolic links lead, even if no file is there yet.
-fn behind_links(path: &Path) -> io::Result<PathBuf> {
+/// Follows symbolic links, even if no file is at their end yet.
+fn resolve_links(path: &Path) -> io::Result<PathBuf> {
     let mut path = path.to_owned();
     for _ in 0..=LINKS_MAX {
         match path.read_link() {
@@ -148,7 +152,8 @@ fn behind_links(path: &Path) -> io::Result<PathBuf> {
     )))
 }
 
-fn take_rights(file: &File, old: &Metadata) -> io::Result<()> {
+/// Gives a new file the owner, group and mode of the one that it replaces.
+fn copy_permissions(file: &File, old: &Metadata) -> io::Result<()> {
     #[cfg(unix)]
     {
         use std::os::unix::fs::{MetadataExt, fchown};

@@ -2,7 +2,7 @@
 //!
 //! Reports are written without a width. Blank lines divide them into blocks. In a block, the lines that have a gap of two
 //! or more spaces are the rows of a table, and the others are sentences. A table that is too wide gets narrower columns.
-//! If that is not enough, it is shown in parts, each with the first column. Colours take no room.
+//! If that is not enough, it is shown in parts, each with the first column. Colour codes have no width.
 
 use std::ops::Range;
 
@@ -13,7 +13,7 @@ const GAP: &str = "  ";
 /// A table is divided before its columns get narrower than this.
 const COLUMN_MIN: usize = 17;
 
-/// The same text with no line wider than `width`.
+/// Returns the text with no line wider than `width`.
 pub fn fit(text: &str, width: usize) -> String {
     let blocks = text.split("\n\n").map(|block| {
         let lines: Vec<&str> = block.split('\n').collect();
@@ -27,44 +27,50 @@ pub fn fit(text: &str, width: usize) -> String {
 }
 
 /// Wraps a sentence. Its further lines are indented, so that a user's text can't begin a line.
-pub fn sentence(text: &str, width: usize) -> String {
+pub fn wrap_sentence(text: &str, width: usize) -> String {
     wrapped(text, width, GAP.len()).join("\n")
 }
 
 fn fit_block(block: &str, width: usize) -> String {
     let body = block.trim_end_matches('\n');
-    let columns = columns(body);
+    let columns = find_columns(body);
     let rows: Vec<(&str, Option<Vec<&str>>)> = body
         .split('\n')
-        .map(|line| (line, cells(line, &columns)))
+        .map(|line| (line, split_cells(line, &columns)))
         .collect();
-    let least = |column: usize| {
+    let min_width = |column: usize| {
         let cells = rows.iter().filter_map(|(_, cells)| cells.as_ref());
         let longest = cells.map(|cells| longest_word(cells[column])).max();
-        let least = longest.unwrap_or_default().max(COLUMN_MIN);
-        least.min(columns[column].len())
+        let needed = longest.unwrap_or_default().max(COLUMN_MIN);
+        needed.min(columns[column].len())
     };
-    let least: Vec<usize> = (0..columns.len()).map(least).collect();
-    let parts = parts(&least, width).into_iter().map(|part| {
-        let wishes = part.iter().map(|at| least[*at]..columns[*at].len());
-        let widths = widths(wishes.collect(), width);
+    let min_widths: Vec<usize> = (0..columns.len()).map(min_width).collect();
+    let parts = split_table(&min_widths, width).into_iter().map(|part| {
+        let ranges = part.iter().map(|&i| min_widths[i]..columns[i].len());
+        let widths = shrink_columns(ranges.collect(), width);
         let lines = rows.iter().map(|(line, cells)| match cells {
-            Some(cells) => row(part.iter().map(|at| cells[*at]), &widths),
-            None => sentence(line, width),
+            Some(cells) => format_row(part.iter().map(|&i| cells[i]), &widths),
+            None => wrap_sentence(line, width),
         });
         lines.collect::<Vec<_>>().join("\n")
     });
     parts.collect::<Vec<_>>().join("\n\n") + &block[body.len()..]
 }
 
-/// The pieces of a line between its gaps: their bytes, and where they are on the screen.
-fn pieces(line: &str) -> Vec<(Range<usize>, Range<usize>)> {
+/// The text between two gaps of a line: its byte offsets, and its positions on the screen.
+struct Piece {
+    bytes: Range<usize>,
+    screen: Range<usize>,
+}
+
+fn split_at_gaps(line: &str) -> Vec<Piece> {
     let (mut pieces, mut byte, mut screen) = (Vec::new(), 0, 0);
     for piece in line.split(GAP) {
         let (end, screen_end) = (byte + piece.len(), screen + display_width(piece));
         let indent = indent(piece);
         if indent < piece.len() {
-            pieces.push((byte + indent..end, screen + indent..screen_end));
+            let (bytes, screen) = (byte + indent..end, screen + indent..screen_end);
+            pieces.push(Piece { bytes, screen });
         }
         (byte, screen) = (end + GAP.len(), screen_end + GAP.len());
     }
@@ -72,9 +78,10 @@ fn pieces(line: &str) -> Vec<(Range<usize>, Range<usize>)> {
 }
 
 /// Where the columns of a block are on the screen. No row has text in the gaps between them.
-fn columns(block: &str) -> Vec<Range<usize>> {
-    let rows = block.split('\n').map(pieces).filter(|row| row.len() > 1);
-    let mut spans: Vec<Range<usize>> = rows.flatten().map(|(_, screen)| screen).collect();
+fn find_columns(block: &str) -> Vec<Range<usize>> {
+    let lines = block.split('\n').map(split_at_gaps);
+    let rows = lines.filter(|row| row.len() > 1);
+    let mut spans: Vec<Range<usize>> = rows.flatten().map(|piece| piece.screen).collect();
     spans.sort_by_key(|span| span.start);
     let mut columns: Vec<Range<usize>> = Vec::new();
     for span in spans {
@@ -91,25 +98,26 @@ fn columns(block: &str) -> Vec<Range<usize>> {
 }
 
 /// What a row has in each column, with the spaces that align it there. `None` for a sentence.
-fn cells<'a>(line: &'a str, columns: &[Range<usize>]) -> Option<Vec<&'a str>> {
-    let pieces = pieces(line);
+fn split_cells<'a>(line: &'a str, columns: &[Range<usize>]) -> Option<Vec<&'a str>> {
+    let pieces = split_at_gaps(line);
     let cell = |column: &Range<usize>| {
-        let mut inside = pieces.iter().filter(|it| column.contains(&it.1.start));
-        let (first, screen) = inside.next()?;
-        let last = inside.next_back().map_or(first, |(bytes, _)| bytes);
-        line.get(first.start - (screen.start - column.start)..last.end)
+        let mut inside = (pieces.iter()).filter(|piece| column.contains(&piece.screen.start));
+        let first = inside.next()?;
+        let last = inside.next_back().unwrap_or(first);
+        line.get(first.bytes.start - (first.screen.start - column.start)..last.bytes.end)
     };
-    let cells = columns.iter().map(|it| cell(it).unwrap_or_default());
+    let cells = columns.iter().map(cell).map(Option::unwrap_or_default);
     (pieces.len() > 1 && columns.len() > 1).then(|| cells.collect())
 }
 
-/// The columns of each part of a table, if they need at least these widths.
-fn parts(least: &[usize], width: usize) -> Vec<Vec<usize>> {
+/// Splits a table into parts that fit `width`, and returns the column indices of each. Every part begins with column 0.
+fn split_table(min_widths: &[usize], width: usize) -> Vec<Vec<usize>> {
     let mut parts: Vec<Vec<usize>> = Vec::new();
-    for column in 1..least.len() {
-        let used = |part: &[usize]| part.iter().map(|at| least[*at] + GAP.len()).sum::<usize>();
+    for column in 1..min_widths.len() {
+        let used =
+            |part: &[usize]| -> usize { part.iter().map(|&i| min_widths[i] + GAP.len()).sum() };
         match parts.last_mut() {
-            Some(part) if used(part) + least[column] <= width => part.push(column),
+            Some(part) if used(part) + min_widths[column] <= width => part.push(column),
             _ => parts.push(vec![0, column]),
         }
     }
@@ -120,20 +128,20 @@ fn parts(least: &[usize], width: usize) -> Vec<Vec<usize>> {
 }
 
 /// Narrows the widest column until all fit. Each range goes from the width that a column needs to the one that it has.
-fn widths(mut columns: Vec<Range<usize>>, width: usize) -> Vec<usize> {
-    let room = width.saturating_sub(GAP.len() * columns.len().saturating_sub(1));
-    while columns.iter().map(|column| column.end).sum::<usize>() > room {
+fn shrink_columns(mut columns: Vec<Range<usize>>, width: usize) -> Vec<usize> {
+    let available = width.saturating_sub(GAP.len() * columns.len().saturating_sub(1));
+    while columns.iter().map(|column| column.end).sum::<usize>() > available {
         let widest = columns
             .iter_mut()
-            .max_by_key(|it| (it.start < it.end, it.end));
+            .max_by_key(|range| (range.start < range.end, range.end));
         widest.expect("only columns take room").end -= 1;
     }
     columns.into_iter().map(|column| column.end).collect()
 }
 
-fn row<'a>(cells: impl Iterator<Item = &'a str>, widths: &[usize]) -> String {
-    let cells = cells.zip(widths).map(|(text, width)| cell(text, *width));
-    let cells: Vec<Vec<String>> = cells.collect();
+fn format_row<'a>(cells: impl Iterator<Item = &'a str>, widths: &[usize]) -> String {
+    let wrap = |(text, width): (&str, &usize)| wrap_cell(text, *width);
+    let cells = Vec::from_iter(cells.zip(widths).map(wrap));
     let height = cells.iter().map(Vec::len).max().unwrap_or_default();
     let line = |number: usize| {
         let mut line = String::new();
@@ -148,7 +156,7 @@ fn row<'a>(cells: impl Iterator<Item = &'a str>, widths: &[usize]) -> String {
 }
 
 /// The lines of a cell. If it can, it keeps together what is in brackets at its end.
-fn cell(text: &str, width: usize) -> Vec<String> {
+fn wrap_cell(text: &str, width: usize) -> Vec<String> {
     let fits = |text: &str| display_width(text) <= width;
     match text.rfind(" (").map(|at| (&text[..at], &text[at + 1..])) {
         Some((value, note)) if !fits(text) && fits(value) && fits(note) => {
@@ -163,8 +171,7 @@ fn wrapped(text: &str, width: usize, hang: usize) -> Vec<String> {
     if display_width(text) <= width {
         return vec![text.to_owned()];
     }
-    let [first, further] =
-        [0, hang].map(|least| " ".repeat(indent(text).max(least).min(width / 2)));
+    let [first, further] = [0, hang].map(|min| " ".repeat(indent(text).max(min).min(width / 2)));
     let options = Options::new(width)
         .initial_indent(&first)
         .subsequent_indent(&further)
@@ -212,7 +219,7 @@ Runs that break: Linearizable                             0 % (0 to 7.5)
             let fitted = fit(REPORT, width);
             let fits = fitted.lines().all(|line| display_width(line) <= width);
             assert!(fits && fitted.ends_with(".\n"), "{width}:\n{fitted}");
-            for character in REPORT.chars().filter(|it| !it.is_whitespace()) {
+            for character in REPORT.chars().filter(|c| !c.is_whitespace()) {
                 let is_there = count(&fitted, character) >= count(REPORT, character);
                 assert!(is_there, "{width}, {character}:\n{fitted}");
             }

@@ -1,11 +1,12 @@
-//! Everything that the command prints leaves through this file, by the rule of [`text::escape`].
+//! All printing to standard output and standard error. It escapes control characters in user text, with [`text::escape`].
 //!
-//! Whoever writes a report needs no care for most characters: [`print()`] escapes the whole text. But in a finished text, a
-//! line break of a name looks like one of ours. So a report for people is written from a copy of the user's input in which
-//! a mark stands for each line break. [`print()`] shows that mark as `\n`.
+//! [`print()`] escapes the whole text, so reports need not. But in a finished text, a line break inside a user's name looks like
+//! one of ours. So a report for people is built from a copy of the input in which [`NEWLINE_MARK`] replaces each line break, and
+//! [`print()`] shows that mark as `\n`.
 //!
 //! On a terminal, text for people fits the width and has colours. A pipe gets neither line breaks nor colours added.
 
+mod cause;
 pub mod destination;
 pub mod failure;
 pub mod files;
@@ -27,9 +28,9 @@ use terminal_size::terminal_size_of;
 
 /// Stands for a line break in a user's text. Unicode reserves this character for use inside programs. It is a single one,
 /// so a name stays within its limit, and the run stays the same.
-const MARK: &str = "\u{fdd0}";
+const NEWLINE_MARK: &str = "\u{fdd0}";
 
-/// In an error or a warning, this begins each line of an excerpt from a file. It is reserved like [`MARK`].
+/// In an error or a warning, this begins each line of an excerpt from a file. It is reserved like [`NEWLINE_MARK`].
 pub const EXCERPT: char = '\u{fdd1}';
 
 // Colour only repeats what a word says.
@@ -48,7 +49,7 @@ impl Text {
         self.0.push((style, text.to_owned()));
     }
 
-    /// Adds a word, and spaces up to `width`.
+    /// Adds a word, padded with spaces to `width`.
     pub fn label(&mut self, style: Style, word: &str, width: usize) {
         self.styled(style, word);
         write!(self, "{:1$}", "", width.saturating_sub(word.len()));
@@ -62,7 +63,7 @@ impl Text {
         self.0.push((Style::new(), text.to_string()));
     }
 
-    /// The escaped text without colours, as a file gets it.
+    /// The escaped text without colours, for a file.
     pub fn plain(&self, audience: Audience) -> String {
         let pieces = self.0.iter();
         pieces.map(|(_, piece)| audience.escaped(piece)).collect()
@@ -72,7 +73,7 @@ impl Text {
     pub fn listing(rows: &[[&str; 3]]) -> Self {
         let widest = rows.iter().map(|[_, name, _]| name.len()).max();
         let (mut text, width) = (Text::default(), widest.unwrap_or_default());
-        for group in rows.chunk_by(|one, next| one[0] == next[0]) {
+        for group in rows.chunk_by(|[a, ..], [b, ..]| a == b) {
             text.styled(TITLE, group[0][0]);
             writeln!(text);
             for [_, name, description] in group {
@@ -89,6 +90,15 @@ impl From<String> for Text {
     }
 }
 
+/// Displays microseconds as milliseconds.
+struct Ms(u64);
+
+impl fmt::Display for Ms {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}.{:03} ms", self.0 / 1000, self.0 % 1000)
+    }
+}
+
 /// Who reads a result.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Audience {
@@ -101,15 +111,17 @@ pub enum Audience {
 impl Audience {
     fn escaped(self, piece: &str) -> String {
         match self {
-            Audience::People => text::escape::lines(piece).replace(MARK, &line(MARK)),
+            Audience::People => {
+                text::escape::lines(piece).replace(NEWLINE_MARK, &escape_line(NEWLINE_MARK))
+            }
             Audience::Programs => text::escape::json(piece).into_owned(),
         }
     }
 
-    /// The scenario from which to write a report for this audience.
-    pub fn scenario(self, scenario: Scenario) -> Result<Arc<Scenario>, String> {
+    /// Prepares a scenario for a report: for people, it marks the line breaks in all its texts.
+    pub fn prepare(self, scenario: Scenario) -> Result<Arc<Scenario>, String> {
         let mut document = scenario.document.clone();
-        if self == Audience::Programs || !mark_all(&mut document) {
+        if self == Audience::Programs || !mark_newlines(&mut document) {
             return Ok(Arc::new(scenario));
         }
         let marked = Scenario::from_document(document);
@@ -117,12 +129,12 @@ impl Audience {
     }
 }
 
-/// The survey from which to write a report for people.
+/// Prepares a survey for a report for people: marks the line breaks in all its texts.
 pub fn marked_survey(mut survey: Survey) -> Survey {
     // A sum of many surveys can have more ranges of seeds than a file may have.
     let seeds = mem::take(&mut survey.seeds);
     let mut counts = serde_json::to_value(&survey).expect("a survey can be written as JSON");
-    if mark_all(&mut counts) {
+    if mark_newlines(&mut counts) {
         survey = serde_json::from_value(counts).expect("a survey can be read as it is written");
     }
     survey.seeds = seeds;
@@ -130,11 +142,11 @@ pub fn marked_survey(mut survey: Survey) -> Survey {
 }
 
 /// Marks the line breaks in all texts and all names of fields. Returns whether there were any.
-fn mark_all(json: &mut Json) -> bool {
+fn mark_newlines(json: &mut Json) -> bool {
     let mut has_any = false;
     let mut mark = |text: &mut String| {
         has_any |= text.contains('\n');
-        *text = text.replace('\n', MARK);
+        *text = text.replace('\n', NEWLINE_MARK);
     };
     let mut rest = vec![json];
     while let Some(json) = rest.pop() {
@@ -154,13 +166,13 @@ fn mark_all(json: &mut Json) -> bool {
     has_any
 }
 
-/// The text on one line, as people will see it.
-pub fn line(text: &str) -> String {
-    let text = text.replace(MARK, "\n");
+/// Escapes a text for one line of output.
+pub fn escape_line(text: &str) -> String {
+    let text = text.replace(NEWLINE_MARK, "\n");
     text::escape::line(&text).replace(EXCERPT, "\\u{fdd1}")
 }
 
-/// Prints everything at once.
+/// Prints a text to standard output, in one write.
 pub fn print(text: &Text, audience: Audience) -> Result<(), String> {
     let mut stdout = io::stdout().lock();
     let printed = match audience {
@@ -176,11 +188,11 @@ pub fn print(text: &Text, audience: Audience) -> Result<(), String> {
             AutoStream::auto(&mut stdout).write_all(all.as_bytes())
         }
     };
-    written(printed.and_then(|()| stdout.flush()))
+    ignore_broken_pipe(printed.and_then(|()| stdout.flush()))
 }
 
-/// It is no error if the reader has closed the pipe, as `head` does.
-pub fn written(printed: io::Result<()>) -> Result<(), String> {
+/// Converts the result of a write. It is no error if the reader has closed the pipe, as `head` does.
+pub fn ignore_broken_pipe(printed: io::Result<()>) -> Result<(), String> {
     match printed {
         Err(error) if error.kind() != io::ErrorKind::BrokenPipe => {
             Err(format!("standard output: {error}"))
@@ -189,30 +201,31 @@ pub fn written(printed: io::Result<()>) -> Result<(), String> {
     }
 }
 
-/// Writes one sentence to the standard error.
-pub fn complain(complaint: &str) {
-    say_with_excerpt(UNSURE, complaint);
+/// Prints a warning to standard error.
+pub fn print_warning(warning: &str) {
+    eprint_with_excerpt(UNSURE, warning);
 }
 
-/// Writes why the command failed to the standard error.
-pub fn fail(error: &str) {
-    say_with_excerpt(BAD, error);
+/// Prints an error to standard error.
+pub fn print_error(error: &str) {
+    eprint_with_excerpt(BAD, error);
 }
 
-fn say_with_excerpt(style: Style, said: &str) {
-    match said.split(EXCERPT).collect::<Vec<_>>()[..] {
-        [sentence, source, marks] if [source, marks].iter().all(|it| has_gutter(it)) => {
+fn eprint_with_excerpt(style: Style, message: &str) {
+    match message.split(EXCERPT).collect::<Vec<_>>()[..] {
+        [sentence, source, marks] if [source, marks].iter().all(|line| has_gutter(line)) => {
             let (gutter, marks) = marks.split_at(marks.find('^').unwrap_or_default());
-            let marks = format!("{}{style}{}{style:#}", line(gutter), line(marks));
-            say(style, sentence, [line(source), marks]);
+            let [gutter, marks] = [gutter, marks].map(escape_line);
+            let marks = format!("{gutter}{style}{marks}{style:#}");
+            eprint_sentence(style, sentence, [escape_line(source), marks]);
         }
-        _ => say(style, said, []),
+        _ => eprint_sentence(style, message, []),
     }
 }
 
 /// Whether a line begins as those of an excerpt do. So a user's [`EXCERPT`] can't begin a line with anything else.
 fn has_gutter(line: &str) -> bool {
-    let rest = line.trim_start_matches(|it: char| it == ' ' || it.is_ascii_digit());
+    let rest = line.trim_start_matches(|c: char| c == ' ' || c.is_ascii_digit());
     rest.starts_with('|')
 }
 
@@ -221,9 +234,9 @@ pub fn error_width() -> Option<usize> {
     terminal_size_of(io::stderr()).map(|(width, _)| width.0.into())
 }
 
-fn say<const N: usize>(style: Style, sentence: &str, below: [String; N]) {
-    let sentence = format!("{style}replicascope:{style:#} {}", line(sentence));
-    let sentence = layout::sentence(&sentence, error_width().unwrap_or(usize::MAX));
+fn eprint_sentence<const N: usize>(style: Style, sentence: &str, below: [String; N]) {
+    let sentence = format!("{style}replicascope:{style:#} {}", escape_line(sentence));
+    let sentence = layout::wrap_sentence(&sentence, error_width().unwrap_or(usize::MAX));
     let all = [&[sentence], &below[..]].concat().join("\n") + "\n";
     // If this fails too, there is no way left to report it.
     let _ = anstream::stderr().write_all(all.as_bytes());

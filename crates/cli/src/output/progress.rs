@@ -21,18 +21,17 @@ impl Progress {
         Progress(styled(ProgressBar::no_length(), template))
     }
 
-    /// Says what these runs still wait for.
-    pub fn say(&mut self, message: String) {
+    /// Sets the message beside the count.
+    pub fn set_message(&mut self, message: String) {
         self.0.set_message(message);
     }
 
-    /// Counts more steps that are done.
+    /// Counts more steps as done.
     pub fn add(&mut self, steps: u64) {
         self.0.inc(steps);
     }
 
-    /// Sets how many steps are done.
-    pub fn reach(&mut self, steps: u64) {
+    pub fn set_position(&mut self, steps: u64) {
         self.0.set_position(steps);
     }
 

@@ -1,6 +1,4 @@
-//! The report on one run: the verdict on each promise, and the measurements.
-
-use std::fmt;
+//! The report of `replicascope run` on one run, as JSON or as text: the verdict on each promise, and the measurements.
 
 use anstyle::Style;
 use replication::facts::stranded::writes_away;
@@ -14,10 +12,10 @@ use scene::survey::UNCHECKED;
 use serde::{Serialize, Serializer};
 
 use crate::output::failure::FailedRequests;
-use crate::output::violation::{Explainer, First};
-use crate::output::{BAD, FAINT, GOOD, TITLE, Text, UNSURE};
+use crate::output::violation::{Explainer, FirstViolation};
+use crate::output::{BAD, FAINT, GOOD, Ms, TITLE, Text, UNSURE};
 
-/// What stands for "kept" if a warning says that the real system may not keep the promise.
+/// The label that replaces "kept" if the real system may not keep the promise.
 pub const NOT_MODELLED: &str = "unsure";
 
 /// The report on one run.
@@ -31,21 +29,21 @@ pub struct RunReport {
     pub fingerprint: String,
     /// Why the run ended.
     pub ended: End,
-    /// When, in simulated time.
+    /// When the run ended, in simulated time.
     pub ended_at_us: u64,
-    /// How each promise stands at the end.
-    pub promises: ByPromise<PromiseReport, Promise>,
+    /// The verdict on each promise.
+    pub promises: ByPromise<PromiseReport>,
     /// The requests that failed or stalled, by kind.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub failed_requests: Vec<FailedRequests>,
     /// What was measured.
     pub metrics: Metrics,
-    /// How many acknowledged writes only regions have whose leader is down.
+    /// The number of acknowledged writes that exist only in regions whose leader is down.
     pub acked_writes_away: usize,
     /// The promises that the real system can break in a way that the model leaves out.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub beyond_the_model: Vec<Promise>,
-    /// If its preset does not count as measured: why, and what the preset leaves out.
+    /// Why the preset does not count as measured, and what it leaves out.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub caveat: Option<String>,
 }
@@ -63,14 +61,14 @@ pub struct PromiseReport {
     /// How often it was broken.
     pub violations: u32,
     /// The first violation.
-    pub first: Option<First>,
+    pub first: Option<FirstViolation>,
 }
 
-/// A value for each promise, in the order of the page.
+/// A value for each promise, in the order of the web app. It serializes as a JSON object.
 #[derive(Debug, PartialEq)]
-pub struct ByPromise<T, P = Promise>(pub Vec<(P, T)>);
+pub struct ByPromise<T>(pub Vec<(Promise, T)>);
 
-impl<T: Serialize, P: Serialize> Serialize for ByPromise<T, P> {
+impl<T: Serialize> Serialize for ByPromise<T> {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         serializer.collect_map(self.0.iter().map(|(promise, value)| (promise, value)))
     }
@@ -91,7 +89,7 @@ impl RunReport {
             promises: ByPromise(
                 run.scenario()
                     .promises()
-                    .map(|promise| (promise, judged(run, promise, &mut explainer)))
+                    .map(|promise| (promise, promise_report(run, promise, &mut explainer)))
                     .collect(),
             ),
             failed_requests: explainer.failures(),
@@ -103,7 +101,7 @@ impl RunReport {
     }
 }
 
-fn judged(run: &dyn Run, promise: Promise, explainer: &mut Explainer<'_>) -> PromiseReport {
+fn promise_report(run: &dyn Run, promise: Promise, explainer: &mut Explainer<'_>) -> PromiseReport {
     let verdict = run.verdict(promise);
     PromiseReport {
         state: verdict.state,
@@ -115,33 +113,26 @@ fn judged(run: &dyn Run, promise: Promise, explainer: &mut Explainer<'_>) -> Pro
 }
 
 /// What a scenario expects but its run did not give, in a sentence each. The run must have ended.
-pub fn unmet(run: &dyn Run) -> Vec<String> {
-    let broken = run
-        .scenario()
-        .expect
-        .broken
-        .iter()
-        .copied()
-        .map(|promise| (promise, "broken"));
-    let kept = run
-        .scenario()
-        .expect
-        .kept
-        .iter()
-        .copied()
-        .map(|promise| (promise, "kept"));
-    let unmet = |(promise, expected): (Promise, &str)| {
+pub fn unmet_expectations(run: &dyn Run) -> Vec<String> {
+    let expect = &run.scenario().expect;
+    let broken = expect.broken.iter().map(|promise| (*promise, "broken"));
+    let kept = expect.kept.iter().map(|promise| (*promise, "kept"));
+    let mismatch = |(promise, expected): (Promise, &str)| {
         let verdict = run.verdict(promise);
-        let is = match verdict.state {
+        let actual = match verdict.state {
             State::Broken => "broken",
             _ if verdict.checked == 0 => "unknown",
             state if is_unsure(run.scenario(), promise, state) => NOT_MODELLED,
             _ => "kept",
         };
-        (is != expected)
-            .then(|| format!("{} is {is}, and not {expected} as expected", promise.name()))
+        (actual != expected).then(|| {
+            format!(
+                "{} is {actual}, and not {expected} as expected",
+                promise.name()
+            )
+        })
     };
-    broken.chain(kept).filter_map(unmet).collect()
+    broken.chain(kept).filter_map(mismatch).collect()
 }
 
 impl RunReport {
@@ -150,7 +141,7 @@ impl RunReport {
         let mut text = Text::default();
         text.styled(TITLE, &self.scenario);
         let ended = Ms(self.ended_at_us);
-        let why = match (self.ended, limit(self.ended)) {
+        let why = match (self.ended, limit_name(self.ended)) {
             (_, Some(limit)) => format!("stopped early at {limit}"),
             (End::Quiet, _) => "nothing was left to happen".to_owned(),
             _ => "reached the time limit".to_owned(),
@@ -160,8 +151,8 @@ impl RunReport {
             text,
             "\nseed {seed}, fingerprint {fingerprint}, ended at {ended}: {why}\n"
         );
-        text.append(caveat(self.caveat.as_deref()));
-        self.verdicts(&mut text);
+        text.append(caveat_paragraph(self.caveat.as_deref()));
+        self.write_verdicts(&mut text);
         for failed in &self.failed_requests {
             failed.write(&mut text);
         }
@@ -172,18 +163,18 @@ impl RunReport {
         text
     }
 
-    fn verdicts(&self, text: &mut Text) {
-        let mut explained: Vec<(&str, &First)> = Vec::new();
-        for (promise, judged) in &self.promises.0 {
+    fn write_verdicts(&self, text: &mut Text) {
+        let mut explained: Vec<(&str, &FirstViolation)> = Vec::new();
+        for (promise, report) in &self.promises.0 {
             let title = promise.title();
-            let (style, name) = match judged.state {
-                State::Kept if judged.unsure => (UNSURE, NOT_MODELLED),
+            let (style, name) = match report.state {
+                State::Kept if report.unsure => (UNSURE, NOT_MODELLED),
                 state => (state_style(state), state_name(state)),
             };
             text.label(style, name, 9);
-            let tested = tested(judged.checked.into(), judged.violations.into());
-            writeln!(text, "{title:27}  {tested}");
-            let Some(first) = &judged.first else { continue };
+            let counts = test_counts(report.checked.into(), report.violations.into());
+            writeln!(text, "{title:27}  {counts}");
+            let Some(first) = &report.first else { continue };
             write!(text, "         first at {}: ", Ms(first.at_us));
             match explained.iter().find(|(_, other)| first.is_like(other)) {
                 Some((title, _)) => writeln!(text, "see “{title}”"),
@@ -221,15 +212,18 @@ impl RunReport {
         let waited = format!("{waited_ms} ms at the most for the next \"done\"");
         let stale = format!("{} of {}", metrics.stale_reads, metrics.reads);
         let during_writes = metrics.reads_during_writes.to_string();
-        let time = |words: String| {
+        let with_caveat = |value: String| {
             if self.caveat.is_some() {
-                format!("{words} ({UNCHECKED})")
+                format!("{value} ({UNCHECKED})")
             } else {
-                words
+                value
             }
         };
-        let latency = |latency: Option<_>| {
-            latency.map_or_else(|| in_words(None), |_| time(in_words(latency)))
+        let latency = |latency: Option<Latency>| match latency {
+            Some(Latency { p50, p99 }) => {
+                with_caveat(format!("median {}, p99 {}", Ms(p50), Ms(p99)))
+            }
+            None => "none".to_owned(),
         };
         [
             ("operations", operations),
@@ -237,8 +231,8 @@ impl RunReport {
             ("read latency", latency(metrics.read_latency_us)),
             ("acked writes lost", lost),
             ("recovery point", format!("{} ms", metrics.rpo_ms)),
-            ("recovery time", time(outage)),
-            ("writers waited", time(waited)),
+            ("recovery time", with_caveat(outage)),
+            ("writers waited", with_caveat(waited)),
             ("stale reads", stale),
             ("reads during writes", during_writes),
         ]
@@ -246,7 +240,7 @@ impl RunReport {
 }
 
 /// The paragraph above the verdicts, if there is a [`RealSystem::caveat`].
-pub fn caveat(caveat: Option<&str>) -> Text {
+pub fn caveat_paragraph(caveat: Option<&str>) -> Text {
     let mut text = Text::default();
     if let Some(caveat) = caveat {
         text.styled(UNSURE, caveat);
@@ -256,7 +250,7 @@ pub fn caveat(caveat: Option<&str>) -> Text {
 }
 
 /// The limit that a run reached before its time was up; `None` if it was not stopped.
-pub fn limit(end: End) -> Option<&'static str> {
+pub fn limit_name(end: End) -> Option<&'static str> {
     match end {
         End::Time | End::Quiet => None,
         End::Records => Some("the limit of events"),
@@ -267,7 +261,7 @@ pub fn limit(end: End) -> Option<&'static str> {
 
 /// How often a promise was tested and broken. One test can find several violations. For example, one
 /// write can silently overwrite two others.
-pub fn tested(checked: u64, violations: u64) -> String {
+pub fn test_counts(checked: u64, violations: u64) -> String {
     let times = |count| match count {
         1 => "once".to_owned(),
         count => format!("{count} times"),
@@ -301,21 +295,5 @@ pub fn state_name(state: State) -> &'static str {
         State::Kept => "kept",
         State::AtRisk => "at risk",
         State::Broken => "BROKEN",
-    }
-}
-
-fn in_words(latency: Option<Latency>) -> String {
-    match latency {
-        Some(Latency { p50, p99 }) => format!("median {}, p99 {}", Ms(p50), Ms(p99)),
-        None => "none".to_owned(),
-    }
-}
-
-/// Microseconds, written in milliseconds.
-pub(super) struct Ms(pub u64);
-
-impl fmt::Display for Ms {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}.{:03} ms", self.0 / 1000, self.0 % 1000)
     }
 }

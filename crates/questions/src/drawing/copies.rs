@@ -1,11 +1,12 @@
-//! A row of copies, and the people who ask them.
+//! Draws a row of replicas ("copies") as database cylinders, and the clients that send requests to them.
 
-use super::{Centre, ColourName, Illustration, Line, Pill, WIDTH, ink_on, letters};
+use super::{ColourName, Illustration, Line, Pill, Position, Size, WIDTH, ink_on, letter_count};
 
-/// How far a copy reaches above and below its middle.
-pub const REACH: i32 = 24;
+/// Half the height of a cylinder.
+pub const HALF_HEIGHT: i32 = 24;
+const CLIENT_HEIGHT: i32 = 34;
 
-/// Where the copies stand.
+/// `count` evenly spaced copies, whose centres are at `y`.
 #[derive(Clone, Copy)]
 pub struct CopyRow {
     pub count: usize,
@@ -13,80 +14,78 @@ pub struct CopyRow {
 }
 
 impl CopyRow {
+    /// The distance between two centres.
     fn pitch(self) -> i32 {
         ((WIDTH - 16) / self.count as i32).min(84)
     }
 
-    pub fn at(self, place: usize) -> Centre {
-        let from_middle = 2 * place as i32 + 1 - self.count as i32;
+    pub fn centre(self, index: usize) -> Position {
+        let from_middle = 2 * index as i32 + 1 - self.count as i32;
         (WIDTH / 2 + from_middle * self.pitch() / 2, self.y)
     }
 
-    /// The room that a copy takes.
-    pub fn size(self) -> Centre {
-        (2 * self.radius() + 10, 2 * REACH + 12)
+    /// The size of a box around one copy.
+    pub fn size(self) -> Size {
+        (2 * self.radius() + 10, 2 * HALF_HEIGHT + 12)
     }
 
     fn radius(self) -> i32 {
         (self.pitch() / 2 - 6).min(25)
     }
 
-    /// A copy with its value. One that is down is pale, and crossed out.
-    pub fn copy(
+    /// Draws a copy with its value. A copy that is down is pale and crossed out.
+    pub fn draw_copy(
         self,
         picture: &mut Illustration,
-        place: usize,
+        index: usize,
         hue: ColourName,
         value: &str,
         is_down: bool,
     ) {
-        let ((x, y), radius) = (self.at(place), self.radius());
-        let (left, top, width, side) = (x - radius, y - REACH + 6, 2 * radius, 2 * REACH - 12);
-        let (there, back) = (
-            format!("a{radius} 6 0 0 0 {width} 0"),
-            format!("a{radius} 6 0 0 0 -{width} 0"),
+        let ((x, y), radius) = (self.centre(index), self.radius());
+        let (left, top, width, side) = (
+            x - radius,
+            y - HALF_HEIGHT + 6,
+            2 * radius,
+            2 * HALF_HEIGHT - 12,
         );
+        let arc_right = format!("a{radius} 6 0 0 0 {width} 0");
+        let arc_left = format!("a{radius} 6 0 0 0 -{width} 0");
         let (fill, edge, ink) = if is_down {
             ("sunken", "wire", "ink-2")
         } else {
             (hue, "panel", ink_on(hue))
         };
-        picture.shape(
-            &format!("M{left} {top}v{side}{there}v-{side}{back}{there}"),
-            fill,
-            edge,
-        );
+        let outline = format!("M{left} {top}v{side}{arc_right}v-{side}{arc_left}{arc_right}");
+        picture.shape(&outline, fill, edge);
         picture.bold((x, y + 6), 20, ink, value);
-        if is_down {
-            let is_empty = value.is_empty();
-            let (at, reach) = if is_empty {
-                ((x, y + 5), 10)
-            } else {
-                ((x + radius - 5, top + 2), 7)
-            };
-            picture.cross(at, reach);
+        if is_down && value.is_empty() {
+            picture.cross((x, y + 5), 10);
+        } else if is_down {
+            picture.cross((x + radius - 5, top + 2), 7);
         }
     }
 
-    /// Somebody above or below the row, with a line to each of these copies. Lines end this far from a copy's middle.
-    pub fn asks(
+    /// Draws a line from a client at `client_y` to each of these copies. The lines end `gap` pixels from a copy's centre.
+    pub fn draw_requests(
         self,
         picture: &mut Illustration,
-        y: i32,
+        client_y: i32,
         copies: &[usize],
         gap: i32,
         (colour, line): (ColourName, Line),
     ) {
-        let side = (y - self.y).signum();
-        for place in copies {
-            let copy = (self.at(*place).0, self.y + side * gap);
-            picture.line((WIDTH / 2, y - side * 17), copy, colour, line);
+        let direction = (client_y - self.y).signum();
+        for index in copies {
+            let (x, y) = self.centre(*index);
+            let client = (WIDTH / 2, client_y - direction * CLIENT_HEIGHT / 2);
+            picture.line(client, (x, y + direction * gap), colour, line);
         }
     }
 }
 
-/// What somebody does or gets, in the middle of the picture.
-pub fn person(picture: &mut Illustration, y: i32, hue: ColourName, pill: Pill, words: &str) {
-    let width = 32 + 9 * letters(words);
-    picture.pill((WIDTH / 2, y), (width, 34), hue, pill, words);
+/// Draws a horizontally centred pill with what a client does or gets.
+pub fn draw_client(picture: &mut Illustration, y: i32, hue: ColourName, pill: Pill, text: &str) {
+    let width = 32 + 9 * letter_count(text);
+    picture.pill((WIDTH / 2, y), (width, CLIENT_HEIGHT), hue, pill, text);
 }

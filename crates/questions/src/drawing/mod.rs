@@ -1,6 +1,6 @@
-//! Pictures that a phone shows whole, and a printer in black and white: a value is always written on its colour.
+//! A small SVG canvas for the pictures of questions. They fit a phone, and print in black and white: colour never replaces a label.
 //!
-//! Colours are the tokens of the page's style sheet. The page gives them their theme, and a file has the light ones.
+//! Colours are CSS variables of the site's `tokens.css`. A page gives them its theme, and an exported file has the light values.
 
 pub mod copies;
 
@@ -10,7 +10,7 @@ use scene::shapes::geometry::{Point, Rect};
 use scene::shapes::label::TextAnchor;
 use serde::{Serialize, Serializer};
 
-/// The size of every picture. So marks can come onto a question's picture, and nothing moves.
+/// The size of every picture, in pixels. It is fixed, so nothing moves when the answer adds marks to a question's picture.
 pub const WIDTH: i32 = 360;
 pub const HEIGHT: i32 = 280;
 
@@ -24,12 +24,19 @@ const BOLD: Style = &[("font-weight", "600")];
 
 /// The name of a colour in [`TOKENS`].
 pub type ColourName = &'static str;
-/// The colours of three writes that follow each other.
+/// The colours of the first three writes.
 pub const HUES: [ColourName; 3] = ["write-1", "write-2", "write-3"];
-/// The colour of a value that nobody wrote.
-pub const INITIAL: ColourName = "empty";
+/// The colour of an initial value.
+pub const INITIAL_HUE: ColourName = "empty";
 
-/// The ink that can be read on a colour.
+/// The colour of a value in a history where the nth write writes n, and 0 is the initial value.
+pub fn value_hue(value: usize) -> ColourName {
+    value
+        .checked_sub(1)
+        .map_or(INITIAL_HUE, |write| HUES[write])
+}
+
+/// The text colour that is legible on this background.
 fn ink_on(colour: ColourName) -> ColourName {
     match colour {
         "write-1" | "write-3" => "light-write-ink",
@@ -37,25 +44,26 @@ fn ink_on(colour: ColourName) -> ColourName {
     }
 }
 
-/// How wide a text is, in Latin letters. A Chinese character counts as two.
-pub fn letters(words: &str) -> i32 {
-    let each = words.chars().map(|it| 1 + i32::from(it >= '\u{2e80}'));
-    each.sum()
+/// The width of a text, in Latin letters. A CJK character counts as two.
+pub fn letter_count(text: &str) -> i32 {
+    text.chars().map(|c| 1 + i32::from(c >= '\u{2e80}')).sum()
 }
 
-/// A font size for a place that has room for so many letters of this size. A long translation gets a smaller one.
-pub fn fitting(size: i32, room: i32, words: &str) -> i32 {
-    (size * room / letters(words).max(room)).max(size * 2 / 3)
+/// Shrinks a font size, by a third at most, if a translation has more letters than fit at that size.
+pub fn fitted_size(size: i32, letters_max: i32, text: &str) -> i32 {
+    (size * letters_max / letter_count(text).max(letters_max)).max(size * 2 / 3)
 }
 
-/// The middle of something, from the left and from the top.
-pub type Centre = (i32, i32);
+/// `(x, y)` in pixels, from the top left.
+pub type Position = (i32, i32);
+/// `(width, height)` in pixels.
+pub type Size = (i32, i32);
 
-/// A picture, and the same in words.
+/// A picture, with a description for screen readers.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Illustration {
-    words: String,
-    /// The markup of its shapes, from the bottom up.
+    description: String,
+    /// The SVG markup of the shapes, from back to front.
     shapes: String,
 }
 
@@ -67,7 +75,7 @@ pub(crate) enum Line {
     Dashed,
 }
 
-/// How a label with a colour is drawn.
+/// The style of a pill, which is a label in a rounded box.
 #[derive(Clone, Copy)]
 pub(crate) enum Pill {
     /// A write, or a value that is there.
@@ -79,9 +87,9 @@ pub(crate) enum Pill {
 }
 
 impl Illustration {
-    /// All that it shows, for people who can't see it.
+    /// The description of everything in the picture.
     pub fn words(&self) -> &str {
-        &self.words
+        &self.description
     }
 
     /// SVG for a page that has the style sheet `tokens.css`.
@@ -93,17 +101,17 @@ impl Illustration {
             ("height", &height),
             ("viewBox", &format!("0 0 {width} {height}")),
             ("role", "img"),
-            ("aria-label", &self.words),
+            ("aria-label", &self.description),
             ("font-family", FONT),
             ("stroke-linecap", "round"),
             ("stroke-linejoin", "round"),
         ];
-        let ground = Form::Rect(Rect::new(0.0, 0.0, WIDTH.into(), HEIGHT.into()), 0.0);
-        let ground = styled_markup(ground, &[("fill", &css_colour("panel"))]);
-        element("svg", &attributes, &(ground + &self.shapes))
+        let background = Form::Rect(Rect::new(0.0, 0.0, WIDTH.into(), HEIGHT.into()), 0.0);
+        let background = styled_markup(background, &[("fill", &css_colour("panel"))]);
+        element("svg", &attributes, &(background + &self.shapes))
     }
 
-    /// SVG that needs no style sheet, on white.
+    /// Standalone SVG on white: each `var(--token)` is replaced with its light colour.
     pub fn svg(&self) -> String {
         let themed = self.themed().replace("var(--panel)", "#fff");
         let mut pieces = themed.split("var(");
@@ -117,91 +125,101 @@ impl Illustration {
         svg
     }
 
-    pub(crate) fn new(words: String) -> Illustration {
+    pub(crate) fn new(description: String) -> Illustration {
         let shapes = String::new();
-        Illustration { words, shapes }
+        Illustration {
+            description,
+            shapes,
+        }
     }
 
-    /// Text around a point.
-    pub(crate) fn text(&mut self, at: Centre, size: i32, colour: ColourName, words: &str) {
-        self.lettered((at, TextAnchor::Middle), size, colour, &[], words);
+    /// Draws centred text.
+    pub(crate) fn text(&mut self, at: Position, size: i32, colour: ColourName, text: &str) {
+        self.add_text((at, TextAnchor::Middle), size, colour, &[], text);
     }
 
-    /// Bold text around a point.
-    pub(crate) fn bold(&mut self, at: Centre, size: i32, colour: ColourName, words: &str) {
-        self.lettered((at, TextAnchor::Middle), size, colour, BOLD, words);
+    /// Draws small, grey, centred text.
+    pub(crate) fn note(&mut self, at: Position, text: &str) {
+        self.text(at, 13, "ink-2", text);
     }
 
-    /// Bold text that begins at a point.
-    pub(crate) fn heading(&mut self, at: Centre, words: &str) {
-        self.lettered((at, TextAnchor::Start), 14, "ink", BOLD, words);
+    /// Draws centred bold text.
+    pub(crate) fn bold(&mut self, at: Position, size: i32, colour: ColourName, text: &str) {
+        self.add_text((at, TextAnchor::Middle), size, colour, BOLD, text);
     }
 
-    /// Text that begins at a point, at the left of a row.
-    pub(crate) fn label(&mut self, at: Centre, words: &str) {
-        let size = fitting(13, 20, words);
-        self.lettered((at, TextAnchor::Start), size, "ink", &[], words);
+    /// Draws left-aligned bold text.
+    pub(crate) fn heading(&mut self, at: Position, text: &str) {
+        self.add_text((at, TextAnchor::Start), 14, "ink", BOLD, text);
     }
 
-    fn lettered(
+    /// Draws the left-aligned label of a row.
+    pub(crate) fn label(&mut self, at: Position, text: &str) {
+        let size = fitted_size(13, 20, text);
+        self.add_text((at, TextAnchor::Start), size, "ink", &[], text);
+    }
+
+    fn add_text(
         &mut self,
-        ((x, y), anchor): (Centre, TextAnchor),
+        ((x, y), anchor): (Position, TextAnchor),
         size: i32,
         colour: ColourName,
         font: Style,
-        words: &str,
+        text: &str,
     ) {
         // The baseline is a little below the middle of the letters.
         let baseline = Point::new(x.into(), (y + size * 7 / 20).into());
-        let text = Form::Text(baseline, anchor, size.into(), words.to_owned());
-        self.shapes += &styled_markup(text, &[&[("fill", &*css_colour(colour))], font].concat());
+        let form = Form::Text(baseline, anchor, size.into(), text.to_owned());
+        self.shapes += &styled_markup(form, &[&[("fill", &*css_colour(colour))], font].concat());
     }
 
-    /// A path without a filling.
+    /// Draws an unfilled path. `d` is SVG path data.
     pub(crate) fn stroke(&mut self, d: &str, colour: ColourName, line: Line) {
-        self.outlined(Form::Path(d.to_owned()), "none", colour, line);
+        self.add_shape(Form::Path(d.to_owned()), "none", colour, line);
     }
 
-    /// A filled path.
+    /// Draws a filled path.
     pub(crate) fn shape(&mut self, d: &str, fill: ColourName, edge: ColourName) {
-        self.outlined(
-            Form::Path(d.to_owned()),
-            &css_colour(fill),
-            edge,
-            Line::Thin,
-        );
+        let path = Form::Path(d.to_owned());
+        self.add_shape(path, &css_colour(fill), edge, Line::Thin);
     }
 
-    fn outlined(&mut self, form: Form, css_fill: &str, edge: ColourName, line: Line) {
+    fn add_shape(&mut self, form: Form, css_fill: &str, edge: ColourName, line: Line) {
         let colours = [("fill", css_fill), ("stroke", &css_colour(edge))];
         self.shapes += &styled_markup(form, &[&colours, line.style()].concat());
     }
 
-    pub(crate) fn line(&mut self, from: Centre, to: Centre, colour: ColourName, line: Line) {
+    pub(crate) fn line(&mut self, from: Position, to: Position, colour: ColourName, line: Line) {
         let d = format!("M{} {}L{} {}", from.0, from.1, to.0, to.1);
         self.stroke(&d, colour, line);
     }
 
-    /// A level or upright line with a head.
-    pub(crate) fn arrow(&mut self, from: Centre, (x, y): Centre, colour: ColourName, line: Line) {
+    /// Draws a horizontal or vertical arrow.
+    pub(crate) fn arrow(
+        &mut self,
+        from: Position,
+        (x, y): Position,
+        colour: ColourName,
+        line: Line,
+    ) {
         self.line(from, (x, y), colour, line);
         let (dx, dy) = (5 * (x - from.0).signum(), 5 * (y - from.1).signum());
-        let (one, other) = ((x - dx - dy, y - dy - dx), (x - dx + dy, y - dy + dx));
-        let head = format!("M{} {}L{x} {y}L{} {}", one.0, one.1, other.0, other.1);
+        let (a, b) = ((x - dx - dy, y - dy - dx), (x - dx + dy, y - dy + dx));
+        let head = format!("M{} {}L{x} {y}L{} {}", a.0, a.1, b.0, b.1);
         self.stroke(&head, colour, Line::Solid);
     }
 
-    pub(crate) fn cross(&mut self, (x, y): Centre, reach: i32) {
-        let (left, top, side) = (x - reach, y - reach, 2 * reach);
+    pub(crate) fn cross(&mut self, (x, y): Position, radius: i32) {
+        let (left, top, side) = (x - radius, y - radius, 2 * radius);
         let d = format!("M{left} {top}l{side} {side}m0 -{side}l-{side} {side}");
         self.stroke(&d, "bad", Line::Solid);
     }
 
-    /// A rectangle with round corners around a point.
+    /// Draws a rounded rectangle around a centre.
     pub(crate) fn frame(
         &mut self,
-        at: Centre,
-        size: Centre,
+        at: Position,
+        size: Size,
         fill: ColourName,
         edge: ColourName,
         line: Line,
@@ -209,21 +227,21 @@ impl Illustration {
         let (width, height) = size;
         let (x, y) = (at.0 - width / 2, at.1 - height / 2);
         let area = Rect::new(x.into(), y.into(), width.into(), height.into());
-        self.outlined(Form::Rect(area, 7.0), &css_colour(fill), edge, line);
+        self.add_shape(Form::Rect(area, 7.0), &css_colour(fill), edge, line);
     }
 
-    /// Marks what is to blame. It goes below that.
-    pub(crate) fn halo(&mut self, at: Centre, size: Centre) {
+    /// Draws a red box behind something that is wrong. Call it before drawing that.
+    pub(crate) fn highlight(&mut self, at: Position, size: Size) {
         self.frame(at, size, "bad-soft", "bad", Line::Solid);
     }
 
     pub(crate) fn pill(
         &mut self,
-        at: Centre,
-        size: Centre,
+        at: Position,
+        size: Size,
         hue: ColourName,
         pill: Pill,
-        words: &str,
+        text: &str,
     ) {
         let (fill, ink, line) = match pill {
             Pill::Filled => (hue, ink_on(hue), Line::Solid),
@@ -231,10 +249,10 @@ impl Illustration {
             Pill::Dashed => ("panel", "ink", Line::Dashed),
         };
         self.frame(at, size, fill, hue, line);
-        self.bold(at, if size.1 > 30 { 16 } else { 13 }, ink, words);
+        self.bold(at, if size.1 > 30 { 16 } else { 13 }, ink, text);
     }
 
-    /// Draws something that does not matter now.
+    /// Calls `draw`, and makes what it draws translucent if `is_faded`.
     pub(crate) fn faded(&mut self, is_faded: bool, draw: impl FnOnce(&mut Illustration)) {
         let start = self.shapes.len();
         draw(self);
@@ -261,6 +279,6 @@ fn css_colour(name: ColourName) -> String {
 
 impl Serialize for Illustration {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        serializer.collect_map([("words", &self.words), ("svg", &self.svg())])
+        serializer.collect_map([("words", &self.description), ("svg", &self.svg())])
     }
 }

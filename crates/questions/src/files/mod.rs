@@ -1,4 +1,4 @@
-//! The questions of a class as files: to print, for Moodle, and for other programs.
+//! Exports the questions of a class: as printable HTML, as Moodle XML, and as JSON.
 
 mod moodle;
 mod sheet;
@@ -11,12 +11,12 @@ pub use sheet::{Key, sheet};
 
 const INSTRUCTIONS: &str = "Choose one answer for each question. Exactly one is right. Use the definitions that are given here.";
 
-/// All that there is to know, as one JSON object.
+/// The plan and all variants with their answers, as one JSON object.
 pub fn json(plan: &ClassPlan, variants: &[Variant]) -> String {
     let (version, seed) = (plan.seed.version.number(), plan.seed.number);
-    let all =
+    let document =
         json!({ "version": version, "title": plan.title, "seed": seed, "variants": variants });
-    text::escape::json(&all.to_string()).into_owned() + "\n"
+    text::escape::json(&document.to_string()).into_owned() + "\n"
 }
 
 /// Terms and their definitions in HTML, each once.
@@ -32,7 +32,7 @@ fn definitions<'a>(terms: impl IntoIterator<Item = &'a DefinedTerm>) -> String {
     html
 }
 
-/// Any text as it stands in XML or HTML, between tags or in double quotation marks.
+/// Escapes text for XML or HTML, between tags or in a double-quoted attribute.
 pub(crate) fn escaped(text: &str) -> String {
     text::escape::markup(&text::escape::line(text))
 }

@@ -1,4 +1,4 @@
-//! Moodle XML. Each kind is a category, from which a quiz draws a random question for each student.
+//! Exports questions as Moodle XML. Each kind is a category, from which a quiz draws a random question for each student.
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
@@ -7,7 +7,7 @@ use super::{INSTRUCTIONS, definitions, escaped};
 use crate::drawing::{HEIGHT, WIDTH};
 use crate::{ClassPlan, Illustration, Question, QuestionVersion, Variant};
 
-/// The questions of all variants, for a question bank. It has no names of students.
+/// The questions of all variants, for a question bank. The names of the students are left out.
 pub fn moodle(plan: &ClassPlan, variants: &[Variant]) -> String {
     let mut xml = String::from("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<quiz>\n");
     // A slash divides categories, unless it is doubled. So one at an end needs a blank between it and the divider.
@@ -19,27 +19,26 @@ pub fn moodle(plan: &ClassPlan, variants: &[Variant]) -> String {
         xml += &format!(
             "<question type=\"category\"><category><text>{path}</text></category></question>\n"
         );
-        let all = variants.iter().flat_map(|variant| &variant.questions);
-        xml.extend(
-            all.filter(|question| question.kind == *kind)
-                .map(|question| multichoice(question, plan.seed.version)),
-        );
+        let questions = variants.iter().flat_map(|variant| &variant.questions);
+        for question in questions.filter(|question| question.kind == *kind) {
+            xml += &multichoice(question, plan.seed.version);
+        }
     }
     xml + "</quiz>\n"
 }
 
-/// A quiz may show any question alone, so each has the instructions and its terms.
+/// One `<question>` element. A quiz may show any question alone, so each has the instructions and its terms.
 fn multichoice(question: &Question, version: QuestionVersion) -> String {
-    let answers = question.choices.iter().enumerate().map(|(place, choice)| {
-        let fraction = if place == question.key { 100 } else { 0 };
+    let answers = question.choices.iter().enumerate().map(|(index, choice)| {
+        let fraction = if index == question.key { 100 } else { 0 };
         let feedback = format!("<p>{}</p>", escaped(&choice.evidence.words));
         format!(
             "<answer fraction=\"{fraction}\" format=\"html\"><text>{}</text>\n<feedback format=\"html\">{}</feedback></answer>\n",
             escaped(&escaped(&choice.words)),
-            illustrated(&feedback, &choice.evidence.picture, "evidence.svg", "")
+            text_with_picture(&feedback, &choice.evidence.picture, "evidence.svg", "")
         )
     });
-    let asked = format!(
+    let prompt = format!(
         "<p><strong>{}</strong></p><p>{}</p>",
         escaped(question.ask),
         escaped(&question.given)
@@ -53,13 +52,13 @@ fn multichoice(question: &Question, version: QuestionVersion) -> String {
         question.kind.title(),
         question.seed,
         version.number(),
-        illustrated(&asked, &question.picture, "question.svg", &rules),
+        text_with_picture(&prompt, &question.picture, "question.svg", &rules),
         String::from_iter(answers)
     )
 }
 
-/// A picture with HTML above and below it, and the picture's file. Each text has its own folder of files.
-fn illustrated(above: &str, picture: &Illustration, name: &str, below: &str) -> String {
+/// A `<text>` with a picture between two pieces of HTML, and the embedded `<file>`. File names are local to each text.
+fn text_with_picture(above: &str, picture: &Illustration, name: &str, below: &str) -> String {
     let image = format!(
         "<p><img src=\"@@PLUGINFILE@@/{name}\" alt=\"{}\" width=\"{WIDTH}\" height=\"{HEIGHT}\" class=\"img-fluid\"/></p>",
         escaped(picture.words())

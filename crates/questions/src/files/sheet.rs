@@ -1,4 +1,4 @@
-//! One HTML file to print. Each student begins a page, and so does the key.
+//! Exports questions as one printable HTML file. Each student starts a new page, and so does the answer key.
 
 use super::{INSTRUCTIONS, definitions, escaped};
 use crate::{
@@ -11,9 +11,9 @@ const STYLE: &str = include_str!("sheet.css");
 /// Whether a file has the answers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Key {
-    /// They are on the last pages.
+    /// The answers are on the last pages.
     AtTheEnd,
-    /// Nothing in the file tells them, so students may get it.
+    /// The file does not reveal the answers, so students may get it.
     LeftOut,
 }
 
@@ -26,11 +26,11 @@ pub fn sheet(plan: &ClassPlan, variants: &[Variant], key: Key) -> String {
          <title>{title}</title>\n<style>\n{STYLE}</style>\n</head>\n<body>\n"
     );
     for variant in variants {
-        let questions = String::from_iter((1..).zip(&variant.questions).map(asked));
-        let head = head(&title, &escaped(&variant.heading()));
-        let terms = definitions(variant.questions.iter().flat_map(|it| it.terms));
+        let questions = String::from_iter((1..).zip(&variant.questions).map(question_html));
+        let header = header(&title, &escaped(&variant.heading()));
+        let terms = definitions(variant.questions.iter().flat_map(|question| question.terms));
         html += &format!(
-            "<section class=\"student\">\n{head}<p>{INSTRUCTIONS}</p>\n<div class=\"terms\">{terms}</div>\n\
+            "<section class=\"student\">\n{header}<p>{INSTRUCTIONS}</p>\n<div class=\"terms\">{terms}</div>\n\
              <div class=\"questions\">\n{questions}</div>\n</section>\n"
         );
     }
@@ -40,11 +40,11 @@ pub fn sheet(plan: &ClassPlan, variants: &[Variant], key: Key) -> String {
             "<section class=\"key\">\n{}<p>Seed {}, version {}. An address shows the reasons on a site of Replicascope.</p>\n\
              <p>To get the same questions again, enter this seed under Practice, or run <code>{}</code></p>\n\
              <table>\n<thead><tr><th>Student</th><th>Question</th><th>Answer</th><th>Address</th></tr></thead>\n{}</table>\n</section>\n",
-            head(&title, "Answer key"),
+            header(&title, "Answer key"),
             plan.seed,
             version.number(),
             command(plan, variants),
-            String::from_iter(variants.iter().map(|it| answers(it, version)))
+            String::from_iter(variants.iter().map(|variant| answer_rows(variant, version)))
         );
     }
     html + "</body>\n</html>\n"
@@ -52,8 +52,8 @@ pub fn sheet(plan: &ClassPlan, variants: &[Variant], key: Key) -> String {
 
 /// The command line that makes these variants.
 fn command(plan: &ClassPlan, variants: &[Variant]) -> String {
-    let students = variants.iter().map(|variant| &variant.student);
-    let whom = if students.eq(&numbered(variants.len())) {
+    let names = variants.iter().map(|variant| &variant.student);
+    let students = if names.eq(&numbered(variants.len())) {
         format!("--count {}", variants.len())
     } else {
         "--names class.csv".to_owned()
@@ -66,27 +66,26 @@ fn command(plan: &ClassPlan, variants: &[Variant]) -> String {
     });
     let kinds = Vec::from_iter(plan.kinds.iter().map(|kind| kind.name())).join(",");
     format!(
-        "replicascope questions {whom}{rules} --kind {kinds} --each {} --seed {} -o quiz.html",
+        "replicascope questions {students}{rules} --kind {kinds} --each {} --seed {} -o quiz.html",
         plan.each, plan.seed
     )
 }
 
-fn head(title: &str, whose: &str) -> String {
-    format!("<header><h1 dir=\"auto\">{title}</h1><h2 dir=\"auto\">{whose}</h2></header>\n")
+fn header(title: &str, subtitle: &str) -> String {
+    format!("<header><h1 dir=\"auto\">{title}</h1><h2 dir=\"auto\">{subtitle}</h2></header>\n")
 }
 
-/// A choice with its letter.
-fn lettered(question: &Question, place: usize) -> String {
-    let letter = char::from(b'A' + place as u8);
+fn choice_with_letter(question: &Question, index: usize) -> String {
+    let letter = char::from(b'A' + index as u8);
     format!(
         "<b>{letter}</b> {}",
-        escaped(&question.choices[place].words)
+        escaped(&question.choices[index].words)
     )
 }
 
-fn asked((number, question): (usize, &Question)) -> String {
-    let choices =
-        (0..question.choices.len()).map(|place| format!("<li>{}</li>", lettered(question, place)));
+fn question_html((number, question): (usize, &Question)) -> String {
+    let choices = (0..question.choices.len())
+        .map(|index| format!("<li>{}</li>", choice_with_letter(question, index)));
     format!(
         "<article><h3>{number}. {}</h3><p>{}</p>{}<ol>{}</ol></article>\n",
         escaped(question.ask),
@@ -96,24 +95,21 @@ fn asked((number, question): (usize, &Question)) -> String {
     )
 }
 
-fn answers(variant: &Variant, version: QuestionVersion) -> String {
+fn answer_rows(variant: &Variant, version: QuestionVersion) -> String {
     let (count, student) = (variant.questions.len(), escaped(&variant.heading()));
     let name = format!("<th rowspan=\"{count}\" dir=\"auto\">{student}</th>");
     let rows = (1..).zip(&variant.questions).map(|(number, question)| {
-        let (series, seed) = (QuestionSeries::Kind(question.kind), question.seed);
+        let address = QuestionAddress {
+            series: QuestionSeries::Kind(question.kind),
+            seed: question.seed,
+            version,
+            is_review: false,
+        };
         format!(
             "<tr>{}<td>{number}</td><td>{}</td><td>#{}</td></tr>",
             if number == 1 { &name } else { "" },
-            lettered(question, question.key),
-            escaped(
-                &QuestionAddress {
-                    series,
-                    seed,
-                    version,
-                    is_review: false
-                }
-                .to_string()
-            )
+            choice_with_letter(question, question.key),
+            escaped(&address.to_string())
         )
     });
     format!("<tbody>{}</tbody>\n", String::from_iter(rows))

@@ -1,50 +1,58 @@
-//! Is this history linearizable, sequential or causal? The crate `history` judges it.
+//! Generates the question "Is this history linearizable, sequential or causal?". The crate `history` checks each random history.
 
 use history::{Budget, Consistency, Judge, Report, Verdict};
 use text::language::sentences;
 use text::{msg, tr};
 
-use super::lanes::{self, DURATION_MIN, END, LaneOperation, Marks};
+use super::lanes::{self, DURATION_MIN, END_TIME, Marks, Operation};
 use super::{CHOICES, Facts, KEYS, Setting, term};
-use crate::dice::Dice;
+use crate::rng::Rng;
 use crate::{
     AnswerChoice, DefinedTerm, Evidence, Paragraph, Question, QuestionKind, QuestionVersion,
     Witness,
 };
 
-/// From the strongest, each with the choice that names it, and what it means if it is broken.
-const MODELS: [(Consistency, &str, &str); 3] = [
-    (
-        Consistency::Linearizable,
-        msg!("Linearizable"),
-        msg!(
+/// A consistency model, which is also a choice.
+struct Model {
+    consistency: Consistency,
+    choice: &'static str,
+    /// The explanation of a history that violates it.
+    violation: &'static str,
+    lesson: Paragraph,
+}
+
+/// The first three choices, from the strongest model. The last choice is [`NOT_CAUSAL`].
+const MODELS: [Model; 3] = [
+    Model {
+        consistency: Consistency::Linearizable,
+        choice: msg!("Linearizable"),
+        violation: msg!(
             "It is not linearizable. No order of the marked operations fits both their times and their values."
         ),
-    ),
-    (
-        Consistency::Sequential,
-        msg!("Sequential, not linearizable"),
-        msg!(
+        lesson: Paragraph::Linearizable,
+    },
+    Model {
+        consistency: Consistency::Sequential,
+        choice: msg!("Sequential, not linearizable"),
+        violation: msg!(
             "It is not sequential. No order of the marked operations fits both each person’s order and the values."
         ),
-    ),
-    (
-        Consistency::Causal,
-        msg!("Causal, not sequential"),
-        msg!(
+        lesson: Paragraph::Sequential,
+    },
+    Model {
+        consistency: Consistency::Causal,
+        choice: msg!("Causal, not sequential"),
+        violation: msg!(
             "It is not causal. A marked read misses a write that came before it, by what people did and saw."
         ),
-    ),
+        lesson: Paragraph::Causal,
+    },
 ];
-/// Where each of them is taught.
-const LESSONS: [Paragraph; 3] = [
-    Paragraph::Linearizable,
-    Paragraph::Sequential,
-    Paragraph::Causal,
-];
-const NONE: &str = msg!("Not even causal");
-/// A lane has room for this many operations.
+const NOT_CAUSAL: &str = msg!("Not even causal");
+/// The most operations of one person.
 const LANE_MAX: usize = 3;
+/// The line of the first operation in the text that [`report`] checks.
+const FIRST_LINE: usize = 2;
 const TERMS: &[DefinedTerm] = &[
     term(
         msg!(context: "technical term", "Valid order"),
@@ -76,26 +84,29 @@ const TERMS: &[DefinedTerm] = &[
     ),
 ];
 
-pub fn question(version: QuestionVersion, seed: u64, dice: &mut Dice) -> Question {
-    let key = dice.below(CHOICES);
-    // The size comes before the facts, so that it says nothing about the key.
+pub fn question(version: QuestionVersion, seed: u64, rng: &mut Rng) -> Question {
+    let correct = rng.below(CHOICES);
+    let is_causal = correct < MODELS.len();
+    // The size is drawn before the history, so that it says nothing about the answer.
     let (people, count, keys) = match version {
-        QuestionVersion::One => (dice.between(2, 3), dice.between(5, 6), dice.between(1, 2)),
-        QuestionVersion::Two | QuestionVersion::Three => (3, 6, dice.between(1, 2)),
+        QuestionVersion::One => (rng.between(2, 3), rng.between(5, 6), rng.between(1, 2)),
+        QuestionVersion::Two | QuestionVersion::Three => (3, 6, rng.between(1, 2)),
     };
-    let operations = dice.until(|dice| {
-        let all = draw(dice, people, count, keys)?;
+    let operations = rng.retry(|rng| {
+        let ops = random_history(rng, people, count, keys)?;
         let is_fair = version == QuestionVersion::One
-            || (!somebody_goes_back(&all) && (key < MODELS.len() || misses_a_cause(&all)));
-        (is_fair && fits(&all, key)).then_some(all)
+            || (!has_backward_read(&ops) && (is_causal || misses_a_cause(&ops)));
+        (is_fair && fits_choice(&ops, correct)).then_some(ops)
     });
-    let words = MODELS.iter().map(|(_, words, _)| *words).chain([NONE]);
-    let choices = words.enumerate().map(|(choice, words)| AnswerChoice {
-        words: tr(words).to_owned(),
-        evidence: match choice >= key && key < MODELS.len() {
-            true if choice == key && key > 0 => both_halves(&operations, key),
-            true => kept(&operations, key),
-            false => broken(&operations, choice.min(MODELS.len() - 1)),
+    let texts = MODELS.iter().map(|model| model.choice).chain([NOT_CAUSAL]);
+    let choices = texts.enumerate().map(|(choice, text)| AnswerChoice {
+        words: tr(text).to_owned(),
+        evidence: if choice < correct || !is_causal {
+            why_violated(&operations, choice.min(MODELS.len() - 1))
+        } else if choice == correct && correct > 0 {
+            why_strongest(&operations, correct)
+        } else {
+            why_satisfied(&operations, correct)
         },
     });
     let start = match keys {
@@ -110,126 +121,126 @@ pub fn question(version: QuestionVersion, seed: u64, dice: &mut Dice) -> Questio
             start,
             tr!("“x = 1” is a write. A bar lasts from a request to its answer."),
         ]),
-        picture: lanes::over_time(&operations, Marks::Nothing),
+        picture: lanes::timeline(&operations, Marks::Nothing),
         choices: choices.collect(),
-        key,
+        key: correct,
         terms: TERMS,
         facts: Facts(Setting::Consistency { operations }),
     }
 }
 
-/// A history in the order in which its operations begin, if it is worth a question.
-fn draw(dice: &mut Dice, people: usize, count: usize, keys: usize) -> Option<Vec<LaneOperation>> {
+/// A history of `count` operations, sorted by their start. `None` if it would make a poor question.
+fn random_history(
+    rng: &mut Rng,
+    people: usize,
+    count: usize,
+    keys: usize,
+) -> Option<Vec<Operation>> {
     let mut lengths = vec![1; people];
     for _ in people..count {
-        lengths[dice.below(people)] += 1;
+        lengths[rng.below(people)] += 1;
     }
     if lengths.iter().any(|length| *length > LANE_MAX) {
         return None;
     }
-    let mut all = Vec::new();
+    let mut ops = Vec::new();
     for (person, length) in lengths.into_iter().enumerate() {
-        for (begins, ends) in times(dice, length) {
-            let (writes, key, value) = (false, dice.one_of(&KEYS[..keys]), 0);
-            all.push(LaneOperation {
+        for (begins, ends) in random_intervals(rng, length) {
+            ops.push(Operation {
                 person,
-                writes,
-                key,
-                value,
+                writes: false,
+                key: rng.choose(&KEYS[..keys]),
+                value: 0,
                 begins,
                 ends,
             });
         }
     }
-    all.sort_by_key(|it| it.begins);
-    let writes = dice.between(2, count / 2);
-    let mut places = dice.some_of(&Vec::from_iter(0..count), writes);
-    places.sort_unstable();
-    for (value, place) in (1..).zip(places) {
-        (all[place].writes, all[place].value) = (true, value);
+    ops.sort_by_key(|op| op.begins);
+    // Some operations become the writes of 1, 2, …, and the others read a random value.
+    let write_count = rng.between(2, count / 2);
+    let mut indices = rng.sample(&Vec::from_iter(0..count), write_count);
+    indices.sort_unstable();
+    for (value, index) in (1..).zip(indices) {
+        (ops[index].writes, ops[index].value) = (true, value);
     }
-    let writes = Vec::from_iter(all.iter().copied().filter(|it| it.writes));
-    for read in all.iter_mut().filter(|it| !it.writes) {
+    let writes = Vec::from_iter(ops.iter().copied().filter(|op| op.writes));
+    for read in ops.iter_mut().filter(|op| !op.writes) {
         // No real store returns a value before somebody begins to write it.
-        let begun = writes
-            .iter()
-            .filter(|it| it.key == read.key && it.begins < read.ends);
-        read.value = dice.one_of(&Vec::from_iter(begun.map(|it| it.value).chain([0])));
+        let begun = (writes.iter()).filter(|op| op.key == read.key && op.begins < read.ends);
+        read.value = rng.choose(&Vec::from_iter(begun.map(|write| write.value).chain([0])));
     }
-    let has = |key: char, writes: bool| all.iter().any(|it| (it.key, it.writes) == (key, writes));
-    let any_two = |are: fn(&LaneOperation, &LaneOperation) -> bool| {
-        all.iter()
-            .any(|one| all.iter().any(|other| are(one, other)))
+    let has = |key: char, writes: bool| ops.iter().any(|op| (op.key, op.writes) == (key, writes));
+    let any_two = |holds: fn(&Operation, &Operation) -> bool| {
+        ops.iter().any(|a| ops.iter().any(|b| holds(a, b)))
     };
-    let is_worth_it = KEYS[..keys].iter().all(|key| has(*key, true) && has(*key, false))
-        && any_two(|one, other| one.writes && other.writes && one.person != other.person)
+    let is_interesting = KEYS[..keys].iter().all(|key| has(*key, true) && has(*key, false))
+        && any_two(|a, b| a.writes && b.writes && a.person != b.person)
         && any_two(|write, read| write.writes && !read.writes && write.value == read.value)
         && any_two(|write, read| {
             let overlap = write.begins < read.ends && read.begins < write.ends;
             write.writes && !read.writes && write.key == read.key && overlap
         })
         // The eye can't tell whether bars that touch overlap.
-        && !any_two(|one, other| one.ends == other.begins);
-    is_worth_it.then_some(all)
+        && !any_two(|a, b| a.ends == b.begins);
+    is_interesting.then_some(ops)
 }
 
-/// When each operation of one person begins and ends.
-fn times(dice: &mut Dice, count: usize) -> Vec<(usize, usize)> {
-    let busy = END + 1 - count;
-    let longest = (busy / count).min(END / 2);
-    let durations = Vec::from_iter((0..count).map(|_| dice.between(DURATION_MIN, longest)));
-    let spare = busy - durations.iter().sum::<usize>();
-    let mut delays = Vec::from_iter((0..count).map(|_| dice.between(0, spare)));
+/// The start and end of each of `count` operations of one person, at least one unit apart.
+fn random_intervals(rng: &mut Rng, count: usize) -> Vec<(usize, usize)> {
+    let available = END_TIME + 1 - count;
+    let longest = (available / count).min(END_TIME / 2);
+    let durations = Vec::from_iter((0..count).map(|_| rng.between(DURATION_MIN, longest)));
+    let slack = available - durations.iter().sum::<usize>();
+    let mut delays = Vec::from_iter((0..count).map(|_| rng.between(0, slack)));
     delays.sort_unstable();
     let mut earliest = 0;
-    let times = durations.into_iter().zip(delays).map(|(duration, delay)| {
+    let intervals = durations.into_iter().zip(delays).map(|(duration, delay)| {
         let begins = earliest + delay;
         earliest += duration + 1;
         (begins, begins + duration)
     });
-    times.collect()
+    intervals.collect()
 }
 
-/// The report on one model. The operations begin in the second line.
-fn report(operations: &[LaneOperation], model: Consistency) -> Report {
+/// Checks a history against one model.
+fn report(operations: &[Operation], model: Consistency) -> Report {
     let mut text = String::from("{\"initial\":{\"x\":0,\"y\":0}}\n");
-    for it in operations {
-        let op = if it.writes { "write" } else { "read" };
+    for op in operations {
+        let kind = if op.writes { "write" } else { "read" };
         text += &format!(
-            "{{\"session\":{},\"op\":\"{op}\",\"key\":\"{}\",\"value\":{},\"invoke\":{},\"return\":{}}}\n",
-            it.person, it.key, it.value, it.begins, it.ends
+            "{{\"session\":{},\"op\":\"{kind}\",\"key\":\"{}\",\"value\":{},\"invoke\":{},\"return\":{}}}\n",
+            op.person, op.key, op.value, op.begins, op.ends
         );
     }
     let history = history::read(text.as_bytes()).expect("the text is a history");
     Judge::new(&history, Budget::default()).report_on(&[model])
 }
 
-fn breaks(operations: &[LaneOperation], model: Consistency) -> bool {
-    matches!(
-        report(operations, model).on(model).verdict(),
-        Verdict::No(_)
-    )
+fn violates(operations: &[Operation], model: Consistency) -> bool {
+    let report = report(operations, model);
+    matches!(report.on(model).verdict(), Verdict::No(_))
 }
 
-/// Whether `key` is the place of the strongest model that a history keeps.
-pub(super) fn fits(operations: &[LaneOperation], key: usize) -> bool {
-    let stronger = MODELS[..key].last();
-    stronger.is_none_or(|(model, ..)| breaks(operations, *model))
-        && match MODELS.get(key) {
-            Some((model, ..)) => !breaks(operations, *model),
-            // Books differ on what "causal" means. If the key denies it, none of them may grant it.
-            None => breaks(operations, Consistency::CausalConvergent),
+/// Whether the history fits this choice: it is the index of the strongest of [`MODELS`] that holds, or their count if none does.
+pub(super) fn fits_choice(operations: &[Operation], choice: usize) -> bool {
+    let stronger = MODELS[..choice].last();
+    stronger.is_none_or(|model| violates(operations, model.consistency))
+        && match MODELS.get(choice) {
+            Some(model) => !violates(operations, model.consistency),
+            // Books differ on what "causal" means. If the answer denies it, none of them may grant it.
+            None => violates(operations, Consistency::CausalConvergent),
         }
 }
 
 /// Whether a person reads a value that they have already seen replaced. Then one lane shows that the history is not causal,
-/// while every other key takes a look at several.
-fn somebody_goes_back(all: &[LaneOperation]) -> bool {
-    all.iter().enumerate().any(|(place, read)| {
-        let own = all[..place]
+/// while every other answer takes a look at several.
+fn has_backward_read(ops: &[Operation]) -> bool {
+    ops.iter().enumerate().any(|(index, read)| {
+        let earlier = ops[..index]
             .iter()
-            .filter(|it| (it.person, it.key) == (read.person, read.key));
-        let values = [0].into_iter().chain(own.map(|it| it.value));
+            .filter(|op| (op.person, op.key) == (read.person, read.key));
+        let values = [0].into_iter().chain(earlier.map(|op| op.value));
         values
             .skip_while(|value| *value != read.value)
             .any(|value| value != read.value)
@@ -237,82 +248,84 @@ fn somebody_goes_back(all: &[LaneOperation]) -> bool {
 }
 
 /// Whether a read returns a value that one of its causes has replaced. Even the weakest definition of "causal" forbids that.
-fn misses_a_cause(all: &[LaneOperation]) -> bool {
-    let causes = causes(all);
+fn misses_a_cause(ops: &[Operation]) -> bool {
+    let causes = causes(ops);
     let writes_before = |effect: usize| {
-        let (causes, key) = (causes[effect], all[effect].key);
-        (0..all.len())
-            .filter(move |it| causes & (1 << it) != 0 && all[*it].writes && all[*it].key == key)
+        let (causes, key) = (causes[effect], ops[effect].key);
+        (0..ops.len()).filter(move |cause| {
+            causes & (1 << cause) != 0 && ops[*cause].writes && ops[*cause].key == key
+        })
     };
-    (0..all.len()).filter(|it| !all[*it].writes).any(|read| {
-        let value = all[read].value;
-        writes_before(read)
-            .any(|newer| value == 0 || writes_before(newer).any(|it| all[it].value == value))
+    let mut reads = (0..ops.len()).filter(|index| !ops[*index].writes);
+    reads.any(|read| {
+        let value = ops[read].value;
+        let replaces = |newer| writes_before(newer).any(|older| ops[older].value == value);
+        writes_before(read).any(|newer| value == 0 || replaces(newer))
     })
 }
 
-/// Operations that break a model, and of which none can be left out. Unlike the proof in a report, they always have the write
-/// of each value that they read, so that a student can follow it.
-fn witness(all: &[LaneOperation], model: Consistency) -> Vec<usize> {
-    let mut witness = Vec::from_iter(0..all.len());
-    // A write can go only after its readers.
-    let mut spare = witness.clone();
-    spare.sort_by_key(|place| all[*place].writes);
-    for place in spare {
-        let rest = Vec::from_iter(witness.iter().filter(|it| **it != place).map(|it| all[*it]));
-        let is_read = all[place].writes && rest.iter().any(|it| it.value == all[place].value);
-        if !is_read && breaks(&rest, model) {
-            witness.retain(|it| *it != place);
+/// A minimal set of operations that violates a model. Unlike the proof in a report, it includes the write of each value that
+/// it reads, so that a student can follow it.
+fn witness(ops: &[Operation], model: Consistency) -> Vec<usize> {
+    let mut witness = Vec::from_iter(0..ops.len());
+    // A write can be removed only after its readers.
+    let mut candidates = witness.clone();
+    candidates.sort_by_key(|index| ops[*index].writes);
+    for index in candidates {
+        let remaining = witness.iter().filter(|kept| **kept != index);
+        let rest = Vec::from_iter(remaining.map(|kept| ops[*kept]));
+        let is_read = ops[index].writes && rest.iter().any(|op| op.value == ops[index].value);
+        if !is_read && violates(&rest, model) {
+            witness.retain(|kept| *kept != index);
         }
     }
     witness
 }
 
-fn broken(operations: &[LaneOperation], model: usize) -> Evidence {
-    let ((model, _, words), lesson) = (MODELS[model], LESSONS[model]);
-    let witness = witness(operations, model);
+fn why_violated(operations: &[Operation], choice: usize) -> Evidence {
+    let model = &MODELS[choice];
+    let witness = witness(operations, model.consistency);
     Evidence {
-        words: tr(words).to_owned(),
-        picture: lanes::over_time(operations, Marks::Witness(&witness)),
+        words: tr(model.violation).to_owned(),
+        picture: lanes::timeline(operations, Marks::Witness(&witness)),
         proof: Some(Witness::Witness(witness)),
         asked: None,
-        lesson,
+        lesson: model.lesson,
     }
 }
 
-/// Why a history keeps this model, and why it does not keep the next stronger one.
-fn both_halves(operations: &[LaneOperation], model: usize) -> Evidence {
-    let (kept, broken) = (kept(operations, model), broken(operations, model - 1));
+/// Why a history satisfies this model, and why it violates the next stronger one.
+fn why_strongest(operations: &[Operation], choice: usize) -> Evidence {
+    let satisfied = why_satisfied(operations, choice);
+    let violated = why_violated(operations, choice - 1);
     Evidence {
-        words: sentences(&[&broken.words, &kept.words]),
-        asked: Some(broken.picture),
-        ..kept
+        words: sentences(&[&violated.words, &satisfied.words]),
+        asked: Some(violated.picture),
+        ..satisfied
     }
 }
 
-fn kept(operations: &[LaneOperation], model: usize) -> Evidence {
-    let (model, lesson) = (MODELS[model].0, LESSONS[model]);
+fn why_satisfied(operations: &[Operation], choice: usize) -> Evidence {
+    let (model, lesson) = (MODELS[choice].consistency, MODELS[choice].lesson);
     let order = || {
         let report = report(operations, model);
-        let lines = report
-            .on(model)
-            .order()
-            .expect("a kept model has its order");
-        Vec::from_iter(lines.iter().map(|line| *line as usize - 2))
+        let lines = report.on(model).order();
+        let lines = lines.expect("a kept model has its order");
+        Vec::from_iter(lines.iter().map(|line| *line as usize - FIRST_LINE))
     };
-    let (words, picture, orders) = match model {
+    let (text, picture, orders) = match model {
         Consistency::Linearizable => (
             tr!(
                 "It is linearizable. Each operation can take effect at its number, within its bar."
             ),
-            lanes::over_time(operations, Marks::Moments(&order())),
+            lanes::timeline(operations, Marks::Linearization(&order())),
             vec![order()],
         ),
         Consistency::Sequential => (
             tr!(
                 "It is sequential. The numbered order ignores time, keeps each person’s order, and explains every read."
             ),
-            lanes::over_time(operations, Marks::Order(&order())),
+            lanes::timeline(operations, Marks::Order(&order())),
             vec![order()],
         ),
         _ => {
@@ -321,26 +334,26 @@ fn kept(operations: &[LaneOperation], model: usize) -> Evidence {
                 tr!(
                     "It is causal. People may see the writes in different orders, if causes come first."
                 ),
-                lanes::views(operations, &views),
+                lanes::views_picture(operations, &views),
                 views.into_iter().map(|(_, order)| order).collect(),
             )
         }
     };
     Evidence {
-        words: words.to_owned(),
+        words: text.to_owned(),
         picture,
         proof: Some(Witness::Orders(orders)),
-        asked: (model == Consistency::Causal).then(|| lanes::over_time(operations, Marks::Nothing)),
+        asked: (model == Consistency::Causal).then(|| lanes::timeline(operations, Marks::Nothing)),
         lesson,
     }
 }
 
-/// For each operation, the set of those that happened before it, as bits.
-fn causes(all: &[LaneOperation]) -> Vec<u32> {
-    let mut causes = vec![0_u32; all.len()];
-    for _ in all {
-        for (effect, later) in all.iter().enumerate() {
-            for (cause, earlier) in all.iter().enumerate() {
+/// For each operation, a bit set of those that happened before it: the transitive closure of program order and reads-from.
+fn causes(ops: &[Operation]) -> Vec<u32> {
+    let mut causes = vec![0_u32; ops.len()];
+    for _ in ops {
+        for (effect, later) in ops.iter().enumerate() {
+            for (cause, earlier) in ops.iter().enumerate() {
                 let is_read = earlier.writes && !later.writes && earlier.value == later.value;
                 if is_read || (earlier.person == later.person && cause < effect) {
                     causes[effect] |= causes[cause] | (1 << cause);
@@ -352,21 +365,21 @@ fn causes(all: &[LaneOperation]) -> Vec<u32> {
 }
 
 /// For each person who reads in a causal history: an order of all writes and their own reads that has causes first.
-fn views(all: &[LaneOperation]) -> Vec<(usize, Vec<usize>)> {
-    let causes = causes(all);
-    let reads = |person: &usize| all.iter().any(|it| it.person == *person && !it.writes);
-    let views = (0..all.len()).filter(reads).map(|person| {
+fn views(ops: &[Operation]) -> Vec<(usize, Vec<usize>)> {
+    let causes = causes(ops);
+    let reads = |person: &usize| ops.iter().any(|op| op.person == *person && !op.writes);
+    let views = (0..ops.len()).filter(reads).map(|person| {
         let seen =
-            (0..all.len()).filter(|place| all[*place].writes || all[*place].person == person);
-        let order = completed(all, &causes, &[], &Vec::from_iter(seen));
+            (0..ops.len()).filter(|index| ops[*index].writes || ops[*index].person == person);
+        let order = complete_order(ops, &causes, &[], &Vec::from_iter(seen));
         (person, order.expect("the history is causal"))
     });
     views.collect()
 }
 
-/// An order that begins with `done`, and goes on with all that are `left`.
-fn completed(
-    all: &[LaneOperation],
+/// Extends `done` to a valid order with all that are `left`, by backtracking.
+fn complete_order(
+    ops: &[Operation],
     causes: &[u32],
     done: &[usize],
     left: &[usize],
@@ -375,12 +388,14 @@ fn completed(
         return Some(done.to_vec());
     }
     left.iter().find_map(|next| {
-        let operation = all[*next];
-        let mut before = done.iter().map(|place| all[*place]);
-        let last_write = before.rfind(|it| it.writes && it.key == operation.key);
-        let fits = operation.writes || operation.value == last_write.map_or(0, |it| it.value);
+        let operation = ops[*next];
+        let mut before = done.iter().map(|index| ops[*index]);
+        let last_write = before.rfind(|op| op.writes && op.key == operation.key);
+        let is_valid =
+            operation.writes || operation.value == last_write.map_or(0, |write| write.value);
         let is_ready = left.iter().all(|other| causes[*next] & (1 << other) == 0);
         let rest = Vec::from_iter(left.iter().copied().filter(|other| other != next));
-        (fits && is_ready).then(|| completed(all, causes, &[done, &[*next]].concat(), &rest))?
+        (is_valid && is_ready)
+            .then(|| complete_order(ops, causes, &[done, &[*next]].concat(), &rest))?
     })
 }

@@ -1,23 +1,23 @@
-//! The pictures of a history: a lane for each person, and a bar for each operation.
+//! Draws a history of reads and writes: a horizontal lane for each person, and a bar for each operation. Time runs to the right.
 
 use serde::Serialize;
 use text::language::{joined, sentences};
 use text::tr;
 
-use super::{PEOPLE, shown_name};
-use crate::drawing::{Centre, ColourName, HEIGHT, HUES, INITIAL, Illustration, Line, Pill, WIDTH};
+use super::{PEOPLE, display_name};
+use crate::drawing::{HEIGHT, Illustration, Line, Pill, Position, Size, WIDTH, value_hue};
 
-/// The last moment of a history.
-pub const END: usize = 24;
-/// The shortest time whose bar has room for its words.
+/// The latest time in a history. Times are abstract units from 0.
+pub const END_TIME: usize = 24;
+/// The shortest operation whose bar is wide enough for its label.
 pub const DURATION_MIN: usize = 6;
 const PIXELS_PER_TIME: i32 = 14;
 const AXIS_Y: i32 = HEIGHT - 22;
 const BAR_HEIGHT: i32 = 28;
 
-/// All written values differ, and each key starts at 0.
+/// A write (if `writes`) or a read, by the person with this index. All written values differ, and each key starts at 0.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize)]
-pub struct LaneOperation {
+pub struct Operation {
     pub person: usize,
     pub writes: bool,
     pub key: char,
@@ -26,22 +26,22 @@ pub struct LaneOperation {
     pub ends: usize,
 }
 
-/// What a picture points out. Numbers are places in the history.
+/// What a picture highlights. The numbers are indices into the history.
 #[derive(Clone, Copy)]
 pub enum Marks<'a> {
     Nothing,
-    /// The operations that no order explains.
+    /// The operations that no order explains. All others are faded.
     Witness(&'a [usize]),
-    /// The reads that surprise. The other operations matter as much, so they stay as clear.
-    Surprise(&'a [usize]),
-    /// An order that ignores time.
+    /// Surprising reads. The other operations matter as much, so they are not faded.
+    Anomalies(&'a [usize]),
+    /// An order that ignores time. Each operation gets its number at the middle of its bar.
     Order(&'a [usize]),
-    /// An order in which each operation has a moment.
-    Moments(&'a [usize]),
+    /// An order that respects time. Each operation gets its number where it takes effect.
+    Linearization(&'a [usize]),
 }
 
-impl LaneOperation {
-    fn words(self) -> String {
+impl Operation {
+    fn label(self) -> String {
         if self.writes {
             format!("{} = {}", self.key, self.value)
         } else {
@@ -50,7 +50,7 @@ impl LaneOperation {
     }
 
     fn describe(self) -> String {
-        let (who, key, value) = (shown_name(PEOPLE[self.person]), self.key, self.value);
+        let (who, key, value) = (display_name(PEOPLE[self.person]), self.key, self.value);
         if self.writes {
             tr!("{who} writes {key} = {value}")
         } else {
@@ -58,164 +58,144 @@ impl LaneOperation {
         }
     }
 
-    fn draw(self, picture: &mut Illustration, at: Centre, size: Centre, label: &str) {
-        let hue: ColourName = self
-            .value
-            .checked_sub(1)
-            .map_or(INITIAL, |write| HUES[write]);
+    fn draw(self, picture: &mut Illustration, at: Position, size: Size, label: &str) {
         let pill = if self.writes {
             Pill::Filled
         } else {
             Pill::Hollow
         };
-        picture.pill(at, size, hue, pill, label);
+        picture.pill(at, size, value_hue(self.value), pill, label);
     }
 }
 
 fn x_of(time: usize) -> i32 {
-    (WIDTH - END as i32 * PIXELS_PER_TIME) / 2 + time as i32 * PIXELS_PER_TIME
+    (WIDTH - END_TIME as i32 * PIXELS_PER_TIME) / 2 + time as i32 * PIXELS_PER_TIME
 }
 
-fn describe_each(history: &[LaneOperation], places: &[usize]) -> Vec<String> {
-    Vec::from_iter(places.iter().map(|place| history[*place].describe()))
+fn describe_each(history: &[Operation], indices: &[usize]) -> Vec<String> {
+    Vec::from_iter(indices.iter().map(|index| history[*index].describe()))
 }
 
-fn describe_in_order(history: &[LaneOperation], order: &[usize]) -> String {
+fn describe_in_order(history: &[Operation], order: &[usize]) -> String {
     joined(&describe_each(history, order), &|first, next| {
         tr!("{first}, then {next}")
     })
 }
 
-pub fn over_time(history: &[LaneOperation], marks: Marks<'_>) -> Illustration {
-    let picture = Illustration::new(match marks {
+/// The picture of a history of [`PEOPLE`], with its description.
+pub fn timeline(history: &[Operation], marks: Marks<'_>) -> Illustration {
+    let description = match marks {
         Marks::Nothing => {
-            let each = history.iter().map(|it| {
-                let (start_time, end_time, event) = (it.begins, it.ends, it.describe());
+            let parts = history.iter().map(|op| {
+                let (start_time, end_time, event) = (op.begins, op.ends, op.describe());
                 tr!("From {start_time} to {end_time}, {event}.")
             });
-            sentences(&Vec::from_iter(each))
+            sentences(&Vec::from_iter(parts))
         }
-        Marks::Witness(places) | Marks::Surprise(places) => {
-            let operations = joined(&describe_each(history, places), &|a, b| tr!("{a}; {b}"));
+        Marks::Witness(indices) | Marks::Anomalies(indices) => {
+            let operations = joined(&describe_each(history, indices), &|a, b| tr!("{a}; {b}"));
             tr!("These are marked: {operations}.")
         }
-        Marks::Order(order) | Marks::Moments(order) => {
+        Marks::Order(order) | Marks::Linearization(order) => {
             tr!("{clause}.", clause = describe_in_order(history, order))
         }
-    });
-    bars(
-        picture,
-        history,
-        marks,
-        &PEOPLE.map(shown_name),
-        LaneOperation::words,
-    )
+    };
+    let (picture, names) = (Illustration::new(description), PEOPLE.map(display_name));
+    draw_lanes(picture, history, marks, &names, Operation::label)
 }
 
-/// Adds the lanes of people with these names to an empty picture.
-pub(super) fn bars(
+/// Draws the time axis, the lanes and the marks on an empty picture. `names` are the headings of the lanes.
+pub(super) fn draw_lanes(
     mut picture: Illustration,
-    history: &[LaneOperation],
+    history: &[Operation],
     marks: Marks<'_>,
     names: &[&str],
-    label: fn(LaneOperation) -> String,
+    label: fn(Operation) -> String,
 ) -> Illustration {
-    let people = history.iter().map(|it| it.person + 1).max().unwrap_or(1);
+    let people = history.iter().map(|op| op.person + 1).max().unwrap_or(1);
     let y_of = |person: usize| (2 * person as i32 + 1) * AXIS_Y / (2 * people as i32) + 4;
-    let middle = |it: &LaneOperation| ((x_of(it.begins) + x_of(it.ends)) / 2, y_of(it.person));
-    let grid = (0..=END)
+    let centre = |op: &Operation| ((x_of(op.begins) + x_of(op.ends)) / 2, y_of(op.person));
+    let grid = (0..=END_TIME)
         .step_by(2)
         .map(|time| format!("M{} 6V{AXIS_Y}", x_of(time)));
     picture.faded(true, |picture| {
         picture.stroke(&String::from_iter(grid), "wire", Line::Thin)
     });
-    picture.arrow((x_of(0), AXIS_Y), (x_of(END), AXIS_Y), "wire", Line::Solid);
-    picture.text(
-        (x_of(END) - 20, AXIS_Y + 13),
-        13,
-        "ink-2",
-        tr!(context: "label of an axis", "time"),
-    );
-    let numbered: Vec<Centre> = match marks {
-        Marks::Nothing | Marks::Witness(_) | Marks::Surprise(_) => Vec::new(),
-        Marks::Order(order) => order.iter().map(|place| middle(&history[*place])).collect(),
-        Marks::Moments(order) => {
-            let ys = order.iter().map(|place| y_of(history[*place].person));
-            moments(history, order).into_iter().zip(ys).collect()
+    let (left, right) = (x_of(0), x_of(END_TIME));
+    picture.arrow((left, AXIS_Y), (right, AXIS_Y), "wire", Line::Solid);
+    let axis_label = tr!(context: "label of an axis", "time");
+    picture.note((right - 20, AXIS_Y + 13), axis_label);
+    // An order is drawn as numbered badges under the bars, joined by lines.
+    let mut badges: Vec<Position> = match marks {
+        Marks::Nothing | Marks::Witness(_) | Marks::Anomalies(_) => Vec::new(),
+        Marks::Order(order) => order.iter().map(|index| centre(&history[*index])).collect(),
+        Marks::Linearization(order) => {
+            let ys = order.iter().map(|index| y_of(history[*index].person));
+            Vec::from_iter(linearization_xs(history, order).into_iter().zip(ys))
         }
     };
-    let numbered = Vec::from_iter(
-        numbered
-            .into_iter()
-            .map(|(x, y)| (x, y + BAR_HEIGHT / 2 + 6)),
-    );
-    for pair in numbered.windows(2) {
-        picture.line(pair[0], pair[1], "ink-2", Line::Thin);
+    for (_, y) in &mut badges {
+        *y += BAR_HEIGHT / 2 + 6;
+    }
+    for [from, to] in badges.array_windows() {
+        picture.line(*from, *to, "ink-2", Line::Thin);
     }
     for (person, name) in names[..people].iter().enumerate() {
-        picture.heading((x_of(0) + 3, y_of(person) - 30), name);
+        picture.heading((left + 3, y_of(person) - 30), name);
     }
-    for (place, operation) in history.iter().enumerate() {
-        let (at, width) = (
-            middle(operation),
-            x_of(operation.ends) - x_of(operation.begins),
-        );
-        let is_blamed = match marks {
-            Marks::Witness(places) => Some(places.contains(&place)),
-            Marks::Surprise(places) => places.contains(&place).then_some(true),
-            _ => None,
-        };
-        if is_blamed == Some(true) {
-            picture.halo(at, (width + 9, BAR_HEIGHT + 10));
+    for (index, op) in history.iter().enumerate() {
+        let width = x_of(op.ends) - x_of(op.begins);
+        if let Marks::Witness(marked) | Marks::Anomalies(marked) = marks
+            && marked.contains(&index)
+        {
+            picture.highlight(centre(op), (width + 9, BAR_HEIGHT + 10));
         }
-        picture.faded(is_blamed == Some(false), |picture| {
-            operation.draw(picture, at, (width, BAR_HEIGHT), &label(*operation))
+        let is_faded = matches!(marks, Marks::Witness(marked) if !marked.contains(&index));
+        picture.faded(is_faded, |picture| {
+            op.draw(picture, centre(op), (width, BAR_HEIGHT), &label(*op))
         });
     }
-    for (number, at) in (1..).zip(numbered) {
+    for (number, at) in (1..).zip(badges) {
         picture.pill(at, (16, 16), "ink", Pill::Filled, &format!("{number}"));
     }
     picture
 }
 
-/// Where each operation of an order takes effect, in pixels: halfway between as early and as late as it can.
-fn moments(history: &[LaneOperation], order: &[usize]) -> Vec<i32> {
-    let mut last = 0;
-    let mut moments = Vec::from_iter(order.iter().map(|place| {
-        last = x_of(history[*place].begins).max(last) + 2;
-        last
+/// The x at which each operation of an order takes effect: halfway between the earliest and the latest possible.
+fn linearization_xs(history: &[Operation], order: &[usize]) -> Vec<i32> {
+    let (mut earliest, mut latest) = (0, WIDTH);
+    let mut xs = Vec::from_iter(order.iter().map(|index| {
+        earliest = x_of(history[*index].begins).max(earliest) + 2;
+        earliest
     }));
-    last = WIDTH;
-    for (moment, place) in moments.iter_mut().zip(order).rev() {
-        last = x_of(history[*place].ends).min(last) - 2;
-        *moment = (*moment + last) / 2;
+    for (x, index) in xs.iter_mut().zip(order).rev() {
+        latest = x_of(history[*index].ends).min(latest) - 2;
+        *x = (*x + latest) / 2;
     }
-    moments
+    xs
 }
 
-/// For each of some people, the order in which they see things.
-pub fn views(history: &[LaneOperation], views: &[(usize, Vec<usize>)]) -> Illustration {
-    const IN_A_ROW: i32 = 3;
-    let each = views.iter().map(|(person, order)| {
-        let (who, operations) = (
-            shown_name(PEOPLE[*person]),
-            describe_in_order(history, order),
-        );
+/// The picture of a causal history. Each view is a person, and the order in which they see the operations.
+pub fn views_picture(history: &[Operation], views: &[(usize, Vec<usize>)]) -> Illustration {
+    const PER_ROW: i32 = 3;
+    let parts = views.iter().map(|(person, order)| {
+        let who = display_name(PEOPLE[*person]);
+        let operations = describe_in_order(history, order);
         tr!(context: "how a person sees it", "For {who}: {operations}.")
     });
-    let mut picture = Illustration::new(sentences(&Vec::from_iter(each)));
-    let pitch = HEIGHT / views.len() as i32;
+    let mut picture = Illustration::new(sentences(&Vec::from_iter(parts)));
+    let view_height = HEIGHT / views.len() as i32;
     for (number, (person, order)) in (0..).zip(views) {
-        let top = number * pitch + (pitch - 90) / 2;
-        let who = shown_name(PEOPLE[*person]);
+        let top = number * view_height + (view_height - 90) / 2;
+        let who = display_name(PEOPLE[*person]);
         let heading = tr!(context: "sequence of operations", "{who}’s order");
         picture.heading((10, top + 12), &heading);
-        for (step, place) in (0..).zip(order) {
-            let (x, y) = (72 + step % IN_A_ROW * 116, top + 38 + step / IN_A_ROW * 32);
+        for (step, index) in (0..).zip(order) {
+            let (x, y) = (72 + step % PER_ROW * 116, top + 38 + step / PER_ROW * 32);
             if step > 0 {
                 picture.arrow((x - 66, y), (x - 50, y), "wire", Line::Solid);
             }
-            history[*place].draw(&mut picture, (x, y), (88, 24), &history[*place].words());
+            history[*index].draw(&mut picture, (x, y), (88, 24), &history[*index].label());
         }
     }
     picture

@@ -1,4 +1,5 @@
-//! The kinds of questions. Each draws a key and facts that fit it, and then tells and shows them.
+//! The generators of each kind of question, and the names and helpers that they share.
+//! Each draws the correct choice and random facts that fit it, and then builds the texts and pictures.
 
 pub mod consistency;
 mod lanes;
@@ -21,6 +22,7 @@ const PEOPLE: [&str; 3] = [
     msg!(context: "name of a person or a city", "Noah"),
     msg!(context: "name of a person or a city", "Zoe"),
 ];
+/// The names of the replicas, which questions call copies.
 const COPIES: [&str; 7] = [
     msg!(context: "name of a person or a city", "Oslo"),
     msg!(context: "name of a person or a city", "Lima"),
@@ -30,13 +32,14 @@ const COPIES: [&str; 7] = [
     msg!(context: "name of a person or a city", "Cork"),
     msg!(context: "name of a person or a city", "Suva"),
 ];
+/// The names of the data items.
 const KEYS: [char; 3] = ['x', 'y', 'z'];
 const DOWN: DefinedTerm = term(
     msg!(context: "technical term", "Down"),
     msg!("A copy that is down does not answer, and no other machine stands in for it."),
 );
 
-/// All that decides the answer. Programs read it as JSON.
+/// The data that determines the answer, for programs to read as JSON.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct Facts(Setting);
 
@@ -44,40 +47,34 @@ pub struct Facts(Setting);
 #[serde(untagged)]
 enum Setting {
     Read(read::StoreSetup),
-    Consistency {
-        operations: Vec<lanes::LaneOperation>,
-    },
+    Consistency { operations: Vec<lanes::Operation> },
     Quorum(quorum::Needs),
-    Played(played::Tale),
-    Promise {
-        steps: Vec<promise::StoryStep>,
-    },
-    PromiseOnSet {
-        steps: Vec<promise::SetStep>,
-    },
+    Played(played::Story),
+    Promise { steps: Vec<promise::PromiseStep> },
+    PromiseOnSet { steps: Vec<promise::SetStep> },
 }
 
 const fn term(name: &'static str, means: &'static str) -> DefinedTerm {
     DefinedTerm { name, means }
 }
 
-/// The names of these copies, as they are written in a run.
+/// The English names of these copies, as a scenario has them.
 fn names(copies: &[usize]) -> Vec<&'static str> {
     copies.iter().map(|copy| COPIES[*copy]).collect()
 }
 
-/// The name of a person or a city, as it is shown.
-fn shown_name(written: &str) -> &str {
-    tr_in("name of a person or a city", written)
+/// Translates the name of a person or a city.
+fn display_name(english: &str) -> &str {
+    tr_in("name of a person or a city", english)
 }
 
-/// The names of these copies, as they are shown.
-fn shown_names(copies: &[usize]) -> Vec<&'static str> {
-    names(copies).into_iter().map(shown_name).collect()
+/// The translated names of these copies.
+fn display_names(copies: &[usize]) -> Vec<&'static str> {
+    names(copies).into_iter().map(display_name).collect()
 }
 
-/// The first lines of a run in the text form.
-fn run_head(title: &str, count: usize, w: usize, r: usize, start: &str) -> String {
+/// The first lines of a leaderless scenario in the text form. `w` and `r` are its quorum sizes, and `start` its initial values.
+fn scenario_header(title: &str, count: usize, w: usize, r: usize, start: &str) -> String {
     let copies = COPIES[..count].join(", ");
     format!("version 1\ntitle {title}\nleaderless {copies}  w {w}  r {r}\nstart {start}\n")
 }

@@ -1,4 +1,5 @@
-//! Which promise broke in this run? People use three copies, and exactly one of the four session guarantees breaks.
+//! Generates the question "Which promise broke in this run?". People use three copies, and exactly one of the four session
+//! guarantees breaks.
 //!
 //! Each of x, y and z is written once, so no write replaces another. In version 1 they are keys, and a read asks for one of
 //! them. But some books define the guarantees for a single data item. So in version 2 they are the items of one set, and a
@@ -8,9 +9,9 @@ use serde::Serialize;
 use text::language::{in_english, sentences, tr_in};
 use text::{msg, tr};
 
-use super::{CHOICES, COPIES, Facts, KEYS, PEOPLE, Setting, run_head, shown_name, term};
-use crate::dice::Dice;
-use crate::drawing::{HEIGHT, HUES, INITIAL, Illustration, Line, Pill};
+use super::{CHOICES, COPIES, Facts, KEYS, PEOPLE, Setting, display_name, scenario_header, term};
+use crate::drawing::{HEIGHT, Illustration, Line, Pill, value_hue};
+use crate::rng::Rng;
 use crate::{
     AnswerChoice, DefinedTerm, Evidence, Paragraph, Question, QuestionKind, QuestionVersion,
     Witness,
@@ -22,41 +23,42 @@ const COPY_COUNT: usize = 3;
 struct Guarantee {
     name: &'static str,
     title: &'static str,
-    /// Whether a person's earlier writes count, or else the writes that the person has read.
-    follows_writes: bool,
-    /// Whether it binds the person's later writes, or else the later reads.
-    binds_writes: bool,
-    kept: &'static str,
+    /// The guarantee holds between an `earlier` and a `later` action of one person: wherever the later one takes effect, the copy
+    /// must have the writes that the earlier one made or saw.
+    earlier: Action,
+    later: Action,
+    /// The explanation that it is not broken.
+    when_kept: &'static str,
 }
 
 const GUARANTEES: [Guarantee; CHOICES] = [
     Guarantee {
         name: "read_your_writes",
         title: msg!(context: "technical term", "Read your writes"),
-        follows_writes: true,
-        binds_writes: false,
-        kept: msg!("Nobody misses their own write."),
+        earlier: Action::Write,
+        later: Action::Read,
+        when_kept: msg!("Nobody misses their own write."),
     },
     Guarantee {
         name: "monotonic_reads",
         title: msg!(context: "technical term", "Monotonic reads"),
-        follows_writes: false,
-        binds_writes: false,
-        kept: msg!("Nobody reads a new value and then the old one."),
+        earlier: Action::Read,
+        later: Action::Read,
+        when_kept: msg!("Nobody reads a new value and then the old one."),
     },
     Guarantee {
         name: "monotonic_writes",
         title: msg!(context: "technical term", "Monotonic writes"),
-        follows_writes: true,
-        binds_writes: true,
-        kept: msg!("Each copy gets a person’s writes in their order."),
+        earlier: Action::Write,
+        later: Action::Write,
+        when_kept: msg!("Each copy gets a person’s writes in their order."),
     },
     Guarantee {
         name: "writes_follow_reads",
         title: msg!(context: "technical term", "Writes follow reads"),
-        follows_writes: false,
-        binds_writes: true,
-        kept: msg!("No copy gets a write before what its writer had read."),
+        earlier: Action::Read,
+        later: Action::Write,
+        when_kept: msg!("No copy gets a write before what its writer had read."),
     },
 ];
 
@@ -109,23 +111,23 @@ const TERMS_FOR_SET: &[DefinedTerm] = &[
     ),
 ];
 
-/// Steps, and what x, y and z are in them.
+/// The steps of a run. `is_set` says whether x, y and z are the items of one set, or else keys.
 struct PromiseStory {
-    steps: Vec<StoryStep>,
+    steps: Vec<PromiseStep>,
     is_set: bool,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Serialize)]
-pub struct StoryStep {
+pub struct PromiseStep {
     action: Action,
-    /// For an arrival: who has made the write.
+    /// For an arrival, this is the writer.
     person: usize,
     copy: usize,
     key: char,
     value: usize,
 }
 
-/// A step on a set, as the facts have it.
+/// A step on a set, as [`Facts`] has it.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct SetStep {
     action: Action,
@@ -143,61 +145,65 @@ enum Action {
     Arrival,
 }
 
-/// Steps that test a guarantee, by their places.
+/// One case in which a guarantee applies. The numbers are indices of steps.
 #[derive(Clone, Copy)]
-struct Test {
-    /// The person writes or sees a value.
+struct Check {
+    /// Where the person writes or sees the value of `required`.
     earlier: usize,
-    /// Which one that is.
-    known: char,
-    /// The same person reads or writes.
+    required: char,
+    /// Where the same person then reads or writes.
     later: usize,
-    /// That takes effect at a copy.
+    /// Where the later step takes effect at a copy: that step itself, or an arrival of its write.
     effect: usize,
-    /// Whether this copy lacks the earlier value.
+    /// Whether that copy lacks `required`.
     fails: bool,
 }
 
-pub fn question(version: QuestionVersion, seed: u64, dice: &mut Dice) -> Question {
-    let key = dice.below(CHOICES);
+pub fn question(version: QuestionVersion, seed: u64, rng: &mut Rng) -> Question {
+    let correct = rng.below(CHOICES);
     let (is_set, people, (writes, arrivals)) = match version {
-        QuestionVersion::One => (false, 2, dice.one_of(&[(2, 1), (2, 2), (3, 1)])),
+        QuestionVersion::One => (false, 2, rng.choose(&[(2, 1), (2, 2), (3, 1)])),
         // Only a third person can see "writes follow reads" break without missing something of their own.
         QuestionVersion::Two | QuestionVersion::Three => (true, 3, (3, 1)),
     };
-    let broken = &GUARANTEES[key];
-    let (story, failure) = dice.until(|dice| {
-        let steps = draw(dice, people, writes, arrivals)?;
+    let broken = &GUARANTEES[correct];
+    let (story, failure) = rng.retry(|rng| {
+        let steps = random_steps(rng, people, writes, arrivals)?;
         let story = PromiseStory { steps, is_set };
-        let failure = broken.tests(&story).into_iter().find(|test| test.fails)?;
+        let mut own_checks = broken.checks(&story).into_iter();
+        let failure = own_checks.find(|check| check.fails)?;
         if is_set && !story.is_fair(failure) {
             return None;
         }
-        let tests = GUARANTEES.each_ref().map(|it| it.tests(&story));
-        let failures = tests.iter().flatten().filter(|test| test.fails).count();
-        // If only one guarantee were tested, it would be the key without a look at the values.
-        let tested = tests.iter().filter(|tests| !tests.is_empty()).count();
+        let checks = GUARANTEES
+            .each_ref()
+            .map(|guarantee| guarantee.checks(&story));
+        let failures = checks.iter().flatten().filter(|check| check.fails).count();
+        // If only one guarantee were tested, it would be the answer without a look at the values.
+        let tested = checks.iter().filter(|checks| !checks.is_empty()).count();
         (failures == 1 && tested >= 3).then_some((story, failure))
     });
-    let (why, marked) = (broken.why(&story, failure), picture(&story, Some(failure)));
-    let run = in_english(|| run(&story, broken, failure));
-    let choices = GUARANTEES
-        .iter()
-        .enumerate()
-        .map(|(choice, it)| AnswerChoice {
-            words: tr_in("technical term", it.title).to_owned(),
-            evidence: Evidence {
-                words: if choice == key {
-                    why.clone()
-                } else {
-                    sentences(&[tr(it.kept), &tr!("But {sentence}", sentence = why)])
-                },
-                picture: marked.clone(),
-                proof: Some(Witness::Run(run.clone())),
-                asked: None,
-                lesson: Paragraph::PromisesToOnePerson,
+    let why = broken.explain(&story, failure);
+    let marked = picture(&story, Some(failure));
+    let scenario = in_english(|| scenario_text(&story, broken, failure));
+    let guarantees = GUARANTEES.iter().enumerate();
+    let choices = guarantees.map(|(choice, guarantee)| AnswerChoice {
+        words: tr_in("technical term", guarantee.title).to_owned(),
+        evidence: Evidence {
+            words: if choice == correct {
+                why.clone()
+            } else {
+                sentences(&[
+                    tr(guarantee.when_kept),
+                    &tr!("But {sentence}", sentence = why),
+                ])
             },
-        });
+            picture: marked.clone(),
+            proof: Some(Witness::Run(scenario.clone())),
+            asked: None,
+            lesson: Paragraph::PromisesToOnePerson,
+        },
+    });
     let (given, terms) = if is_set {
         (
             tr!(
@@ -220,97 +226,85 @@ pub fn question(version: QuestionVersion, seed: u64, dice: &mut Dice) -> Questio
         given: given.to_owned(),
         picture: picture(&story, None),
         choices: choices.collect(),
-        key,
+        key: correct,
         terms,
         facts: story.facts(),
     }
 }
 
-fn draw(dice: &mut Dice, people: usize, writes: usize, arrivals: usize) -> Option<Vec<StoryStep>> {
+/// A write, and then the other writes, three reads and the arrivals in a random order. `None` if an arrival brings nothing new.
+fn random_steps(
+    rng: &mut Rng,
+    people: usize,
+    writes: usize,
+    arrivals: usize,
+) -> Option<Vec<PromiseStep>> {
     let rest = [
         vec![Action::Write; writes - 1],
         vec![Action::Read; 3],
         vec![Action::Arrival; arrivals],
     ]
     .concat();
-    let mut steps: Vec<StoryStep> = Vec::new();
-    for action in [vec![Action::Write], dice.some_of(&rest, rest.len())].concat() {
-        let made = Vec::from_iter(
-            steps
-                .iter()
-                .copied()
-                .filter(|it| it.action == Action::Write),
-        );
-        let (person, copy) = (dice.below(people), dice.below(COPY_COUNT));
-        steps.push(if action == Action::Write {
-            let (key, value) = (KEYS[made.len()], made.len() + 1);
-            StoryStep {
-                action,
-                person,
-                copy,
-                key,
-                value,
-            }
+    let mut steps: Vec<PromiseStep> = Vec::new();
+    for action in [vec![Action::Write], rng.sample(&rest, rest.len())].concat() {
+        let earlier_writes = Vec::from_iter(writes_in(&steps).copied());
+        let (person, copy) = (rng.below(people), rng.below(COPY_COUNT));
+        let (person, key, value) = if action == Action::Write {
+            (person, KEYS[earlier_writes.len()], earlier_writes.len() + 1)
         } else {
-            let write = dice.one_of(&made);
-            match (action, has(&steps, copy, write.key)) {
-                (Action::Arrival, true) => return None,
-                (Action::Arrival, false) => StoryStep {
-                    action,
-                    copy,
-                    ..write
-                },
-                (_, true) => StoryStep {
-                    action,
-                    person,
-                    copy,
-                    ..write
-                },
-                (_, false) => StoryStep {
-                    action,
-                    person,
-                    copy,
-                    value: 0,
-                    ..write
-                },
+            let write = rng.choose(&earlier_writes);
+            let has_write = copy_has(&steps, copy, write.key);
+            match action {
+                Action::Arrival if has_write => return None,
+                Action::Arrival => (write.person, write.key, write.value),
+                _ => (person, write.key, if has_write { write.value } else { 0 }),
             }
+        };
+        steps.push(PromiseStep {
+            action,
+            person,
+            copy,
+            key,
+            value,
         });
     }
     Some(steps)
 }
 
+fn writes_in(steps: &[PromiseStep]) -> impl Iterator<Item = &PromiseStep> {
+    steps.iter().filter(|step| step.action == Action::Write)
+}
+
 /// Whether a copy has the write of a key after these steps.
-fn has(steps: &[StoryStep], copy: usize, key: char) -> bool {
+fn copy_has(steps: &[PromiseStep], copy: usize, key: char) -> bool {
     let mut steps = steps.iter();
-    steps.any(|it| it.action != Action::Read && (it.copy, it.key) == (copy, key))
+    steps.any(|step| step.action != Action::Read && (step.copy, step.key) == (copy, key))
 }
 
 impl Guarantee {
-    fn tests(&self, story: &PromiseStory) -> Vec<Test> {
-        let action = |writes| if writes { Action::Write } else { Action::Read };
-        let (steps, mut tests) = (&story.steps, Vec::new());
+    fn checks(&self, story: &PromiseStory) -> Vec<Check> {
+        let binds_writes = self.later == Action::Write;
+        let (steps, mut checks) = (&story.steps, Vec::new());
         for (later, second) in steps.iter().enumerate() {
-            if second.action != action(self.binds_writes) {
+            if second.action != self.later {
                 continue;
             }
-            let is_effect = |place: &usize| {
-                let step = steps[*place];
-                *place == later
-                    || (self.binds_writes
-                        && step.action == Action::Arrival
-                        && step.key == second.key)
+            let is_effect = |index: &usize| {
+                let step = steps[*index];
+                *index == later
+                    || (binds_writes && step.action == Action::Arrival && step.key == second.key)
             };
             for (earlier, first) in steps[..later].iter().enumerate() {
-                if first.person != second.person || first.action != action(self.follows_writes) {
+                if first.person != second.person || first.action != self.earlier {
                     continue;
                 }
-                let is_bound = |key: &char| self.binds_writes || story.is_set || *key == second.key;
-                for known in story.shown(earlier).into_iter().filter(is_bound) {
+                let is_bound = |key: &char| binds_writes || story.is_set || *key == second.key;
+                for required in story.keys_of(earlier).into_iter().filter(is_bound) {
                     for effect in (later..steps.len()).filter(is_effect) {
-                        let fails = !has(&steps[..effect], steps[effect].copy, known);
-                        tests.push(Test {
+                        let fails = !copy_has(&steps[..effect], steps[effect].copy, required);
+                        checks.push(Check {
                             earlier,
-                            known,
+                            required,
                             later,
                             effect,
                             fails,
@@ -319,36 +313,39 @@ impl Guarantee {
                 }
             }
         }
-        tests
+        checks
     }
 
-    fn why(&self, story: &PromiseStory, failure: Test) -> String {
-        let who = shown_name(PEOPLE[story.steps[failure.earlier].person]);
-        let (old, new) = (story.what(failure.earlier), story.what(failure.later));
-        if !self.binds_writes {
-            return match (self.follows_writes, story.is_set) {
-                (true, true) => tr!("{who} adds {old}, and later reads {new}."),
-                (true, false) => tr!("{who} writes {old}, and later reads {new}."),
-                (false, _) => tr!("{who} reads {old}, and later reads {new}."),
+    fn explain(&self, story: &PromiseStory, failure: Check) -> String {
+        let who = display_name(PEOPLE[story.steps[failure.earlier].person]);
+        let (old, new) = (
+            story.value_text(failure.earlier),
+            story.value_text(failure.later),
+        );
+        if self.later == Action::Read {
+            return match (self.earlier, story.is_set) {
+                (Action::Write, true) => tr!("{who} adds {old}, and later reads {new}."),
+                (Action::Write, false) => tr!("{who} writes {old}, and later reads {new}."),
+                _ => tr!("{who} reads {old}, and later reads {new}."),
             };
         }
-        let copy = shown_name(COPIES[story.steps[failure.effect].copy]);
+        let copy = display_name(COPIES[story.steps[failure.effect].copy]);
         let missed = if story.is_set {
-            failure.known.to_string()
+            failure.required.to_string()
         } else {
             old.clone()
         };
-        match (self.follows_writes, story.is_set) {
-            (true, true) => {
+        match (self.earlier, story.is_set) {
+            (Action::Write, true) => {
                 tr!("{who} adds {old} before adding {new}, and {copy} gets {new} without {missed}.")
             }
-            (true, false) => tr!(
+            (Action::Write, false) => tr!(
                 "{who} writes {old} before writing {new}, and {copy} gets {new} without {missed}."
             ),
-            (false, true) => tr!(
+            (_, true) => tr!(
                 "{who} reads {old} before adding {new}, and {copy} gets {new} without {missed}."
             ),
-            (false, false) => tr!(
+            (_, false) => tr!(
                 "{who} reads {old} before writing {new}, and {copy} gets {new} without {missed}."
             ),
         }
@@ -356,12 +353,12 @@ impl Guarantee {
 }
 
 impl PromiseStory {
-    /// The writes that a step makes, brings or returns.
-    fn shown(&self, place: usize) -> Vec<char> {
-        let step = self.steps[place];
+    /// The keys of the writes that a step makes, delivers or returns.
+    fn keys_of(&self, index: usize) -> Vec<char> {
+        let step = self.steps[index];
         let is_shown = |key: &char| {
             if self.is_set && step.action == Action::Read {
-                has(&self.steps[..place], step.copy, *key)
+                copy_has(&self.steps[..index], step.copy, *key)
             } else {
                 *key == step.key && step.value > 0
             }
@@ -369,26 +366,30 @@ impl PromiseStory {
         KEYS.into_iter().filter(is_shown).collect()
     }
 
-    /// Whether the key holds for a student who looks only at the reads, and for one who looks only at the copy that a person
+    /// Whether the answer holds for a student who looks only at the reads, and for one who looks only at the copy that a person
     /// asks. Everybody takes part, so that their number tells nothing, and a copy sends its writes in order, as a leader does.
-    fn is_fair(&self, failure: Test) -> bool {
+    fn is_fair(&self, failure: Check) -> bool {
         let (steps, later) = (&self.steps, self.steps[failure.later]);
-        let shows_it = |place: usize| {
-            let shown = self.shown(place);
-            steps[place].action == Action::Read
-                && shown.contains(&later.key)
-                && !shown.contains(&failure.known)
+        let exposes_failure = |index: usize| {
+            let keys = self.keys_of(index);
+            steps[index].action == Action::Read
+                && keys.contains(&later.key)
+                && !keys.contains(&failure.required)
         };
-        let writes = || steps.iter().filter(|it| it.action == Action::Write);
-        let overtakes = |(place, step): (usize, &StoryStep)| {
-            let origin = writes().find(|it| it.key == step.key).unwrap_or(step).copy;
-            let mut older = writes().filter(|it| it.copy == origin && it.value < step.value);
+        let writes = || writes_in(steps);
+        let overtakes = |(index, step): (usize, &PromiseStep)| {
+            let origin = writes()
+                .find(|write| write.key == step.key)
+                .unwrap_or(step)
+                .copy;
+            let mut older =
+                writes().filter(|write| write.copy == origin && write.value < step.value);
             step.action == Action::Arrival
-                && older.any(|it| !has(&steps[..place], step.copy, it.key))
+                && older.any(|write| !copy_has(&steps[..index], step.copy, write.key))
         };
         failure.effect == failure.later
-            && (later.action == Action::Read || (0..steps.len()).any(shows_it))
-            && (0..PEOPLE.len()).all(|person| steps.iter().any(|it| it.person == person))
+            && (later.action == Action::Read || (0..steps.len()).any(exposes_failure))
+            && (0..PEOPLE.len()).all(|person| steps.iter().any(|step| step.person == person))
             && !steps.iter().enumerate().any(overtakes)
     }
 
@@ -396,11 +397,11 @@ impl PromiseStory {
         if !self.is_set {
             return Facts(Setting::Promise { steps: self.steps });
         }
-        let steps = self.steps.iter().enumerate().map(|(place, step)| SetStep {
+        let steps = self.steps.iter().enumerate().map(|(index, step)| SetStep {
             action: step.action,
             person: step.person,
             copy: step.copy,
-            items: self.shown(place),
+            items: self.keys_of(index),
         });
         Facts(Setting::PromiseOnSet {
             steps: steps.collect(),
@@ -408,21 +409,21 @@ impl PromiseStory {
     }
 
     /// What a step writes or reads: "x = 1", or in a set "x" and "{x, y}".
-    fn what(&self, place: usize) -> String {
-        let step = self.steps[place];
+    fn value_text(&self, index: usize) -> String {
+        let step = self.steps[index];
         match (self.is_set, step.action) {
             (false, _) => format!("{} = {}", step.key, step.value),
             (true, Action::Read) => {
-                let items = Vec::from_iter(self.shown(place).into_iter().map(String::from));
+                let items = Vec::from_iter(self.keys_of(index).into_iter().map(String::from));
                 format!("{{{}}}", items.join(", "))
             }
             (true, _) => step.key.to_string(),
         }
     }
 
-    fn describe_step(&self, place: usize) -> String {
-        let (step, what) = (self.steps[place], self.what(place));
-        let [who, copy] = [PEOPLE[step.person], COPIES[step.copy]].map(shown_name);
+    fn describe_step(&self, index: usize) -> String {
+        let (step, what) = (self.steps[index], self.value_text(index));
+        let [who, copy] = [PEOPLE[step.person], COPIES[step.copy]].map(display_name);
         match step.action {
             Action::Write if self.is_set => tr!("{who} adds {what} at {copy}."),
             Action::Write => tr!("{who} writes {what} at {copy}."),
@@ -432,18 +433,23 @@ impl PromiseStory {
     }
 }
 
-fn run(story: &PromiseStory, broken: &Guarantee, failure: Test) -> String {
-    let mut run = if story.is_set {
+/// The story as a scenario in the text form.
+fn scenario_text(story: &PromiseStory, broken: &Guarantee, failure: Check) -> String {
+    let mut text = if story.is_set {
         let (title, copies) = (broken.title, COPIES[..COPY_COUNT].join(", "));
         format!("version 1\ntitle {title}\nleaders {copies}  merge\nstart cart = {{}}\n")
     } else {
-        let writes = story.steps.iter().filter(|it| it.action == Action::Write);
-        let start = Vec::from_iter(writes.map(|it| format!("{} = 0", it.key))).join(", ");
-        run_head(broken.title, COPY_COUNT, 1, 1, &start)
+        let writes = writes_in(&story.steps);
+        let start = Vec::from_iter(writes.map(|write| format!("{} = 0", write.key))).join(", ");
+        scenario_header(broken.title, COPY_COUNT, 1, 1, &start)
     };
-    for (place, step) in story.steps.iter().enumerate() {
-        let (person, copy, what) = (PEOPLE[step.person], COPIES[step.copy], story.what(place));
-        run += &match (step.action, story.is_set) {
+    for (index, step) in story.steps.iter().enumerate() {
+        let (person, copy, what) = (
+            PEOPLE[step.person],
+            COPIES[step.copy],
+            story.value_text(index),
+        );
+        text += &match (step.action, story.is_set) {
             (Action::Write, false) => {
                 format!("{person} writes {what} via {copy} reaching {copy}\n")
             }
@@ -458,55 +464,50 @@ fn run(story: &PromiseStory, broken: &Guarantee, failure: Test) -> String {
             (Action::Arrival, false) => format!("{what} reaches {copy}\n"),
             (Action::Arrival, true) => format!("cart = {what} reaches {copy}\n"),
         };
-        if place == failure.effect {
-            run += &format!("say {}\n", broken.why(story, failure));
+        if index == failure.effect {
+            text += &format!("say {}\n", broken.explain(story, failure));
         }
     }
-    run + &format!("expect broken {}\n", broken.name)
+    text + &format!("expect broken {}\n", broken.name)
 }
 
-/// A column for each copy, and a row for each step.
-fn picture(story: &PromiseStory, failure: Option<Test>) -> Illustration {
+/// Draws a column for each copy, and a row for each step.
+fn picture(story: &PromiseStory, failure: Option<Check>) -> Illustration {
     const TOP: i32 = 26;
     let steps = &story.steps;
-    let told = (0..steps.len()).map(|place| story.describe_step(place));
-    let mut picture = Illustration::new(sentences(&Vec::from_iter(told)));
+    let descriptions = (0..steps.len()).map(|index| story.describe_step(index));
+    let mut picture = Illustration::new(sentences(&Vec::from_iter(descriptions)));
     let x_of = |copy: usize| 106 + 100 * copy as i32;
     let y_of =
-        |place: usize| TOP + (2 * place as i32 + 1) * (HEIGHT - TOP) / (2 * steps.len() as i32);
-    let hue = |step: &StoryStep| {
+        |index: usize| TOP + (2 * index as i32 + 1) * (HEIGHT - TOP) / (2 * steps.len() as i32);
+    let hue = |step: &PromiseStep| {
         if story.is_set && step.action == Action::Read {
             "read"
         } else {
-            step.value
-                .checked_sub(1)
-                .map_or(INITIAL, |write| HUES[write])
+            value_hue(step.value)
         }
     };
     let width = if story.is_set { 98 } else { 88 };
-    let stripe_x = |step: &StoryStep| x_of(step.copy) + 8 * (step.value as i32 - 2);
-    for place in failure
-        .iter()
-        .flat_map(|it| [it.earlier, it.later, it.effect])
-    {
-        picture.halo((180, y_of(place)), (354, 31));
+    let stripe_x = |step: &PromiseStep| x_of(step.copy) + 8 * (step.value as i32 - 2);
+    if let Some(failure) = failure {
+        for step in [failure.earlier, failure.later, failure.effect] {
+            picture.highlight((180, y_of(step)), (354, 31));
+        }
     }
     for (copy, name) in COPIES[..COPY_COUNT].iter().enumerate() {
-        picture.bold((x_of(copy), 13), 14, "ink", shown_name(name));
+        picture.bold((x_of(copy), 13), 14, "ink", display_name(name));
         let column = format!("M{} {TOP}V{HEIGHT}h30V{TOP}z", x_of(copy) - 15);
         picture.shape(&column, "sunken", "rule");
     }
-    for (place, step) in steps
-        .iter()
-        .enumerate()
-        .filter(|(_, it)| it.action != Action::Read)
-    {
-        let stripe = format!("M{} {}V{HEIGHT}h4V{1}z", stripe_x(step) - 2, y_of(place));
-        picture.shape(&stripe, hue(step), hue(step));
+    for (index, step) in steps.iter().enumerate() {
+        if step.action != Action::Read {
+            let stripe = format!("M{} {}V{HEIGHT}h4V{1}z", stripe_x(step) - 2, y_of(index));
+            picture.shape(&stripe, hue(step), hue(step));
+        }
     }
-    for (place, step) in steps.iter().enumerate() {
-        let (x, y, what) = (x_of(step.copy), y_of(place), story.what(place));
-        let (pill, words) = match step.action {
+    for (index, step) in steps.iter().enumerate() {
+        let (x, y, what) = (x_of(step.copy), y_of(index), story.value_text(index));
+        let (pill, label) = match step.action {
             Action::Write if story.is_set => (
                 Pill::Filled,
                 tr!(context: "short label in a picture", "adds {what}"),
@@ -521,20 +522,19 @@ fn picture(story: &PromiseStory, failure: Option<Test>) -> Illustration {
                 tr!(context: "short label in a picture", "reads {key}: {value}", key = step.key, value = step.value),
             ),
             Action::Arrival => {
-                let write = steps.iter().find(|it| it.key == step.key).unwrap_or(step);
+                let write = steps
+                    .iter()
+                    .find(|write| write.key == step.key)
+                    .unwrap_or(step);
                 let (from, side) = (stripe_x(write), (x - x_of(write.copy)).signum());
-                picture.arrow(
-                    (from, y),
-                    (stripe_x(step) - 4 * side, y),
-                    hue(step),
-                    Line::Solid,
-                );
+                let to = stripe_x(step) - 4 * side;
+                picture.arrow((from, y), (to, y), hue(step), Line::Solid);
                 picture.pill((x - 50 * side, y), (48, 20), hue(step), Pill::Dashed, &what);
                 continue;
             }
         };
-        picture.heading((10, y), shown_name(PEOPLE[step.person]));
-        picture.pill((x, y), (width, 23), hue(step), pill, &words);
+        picture.heading((10, y), display_name(PEOPLE[step.person]));
+        picture.pill((x, y), (width, 23), hue(step), pill, &label);
     }
     picture
 }

@@ -1,15 +1,17 @@
-//! Which W and R suffice? A store has two or three requirements, and only one pair meets them all.
+//! Generates the question "Which W and R suffice?". A store has two or three requirements, and only one of the four offered pairs of
+//! quorum sizes meets them all.
 
 use serde::Serialize;
 use text::language::{in_english, sentences};
 use text::{msg, tr, trn};
 
-use super::{CHOICES, COPIES, DOWN, Facts, Setting, names, run_head, term};
-use crate::dice::Dice;
-use crate::drawing::copies::{CopyRow, REACH, person};
-use crate::drawing::{HEIGHT, HUES, INITIAL, Illustration, Line, Pill, WIDTH, fitting};
+use super::{CHOICES, COPIES, DOWN, Facts, Setting, names, scenario_header, term};
+use crate::drawing::copies::{CopyRow, HALF_HEIGHT, draw_client};
+use crate::drawing::{HEIGHT, HUES, INITIAL_HUE, Illustration, Line, Pill, WIDTH, fitted_size};
+use crate::rng::Rng;
 use crate::{AnswerChoice, DefinedTerm, Evidence, Paragraph, Question, QuestionKind, Witness};
 
+/// The colour of the newly written value.
 const NEW: &str = HUES[0];
 const WRITER_Y: i32 = 36;
 const READER_Y: i32 = HEIGHT - WRITER_Y;
@@ -31,6 +33,7 @@ const TERMS: &[DefinedTerm] = &[
     ),
 ];
 
+/// The requirements on a store of `n` copies.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct Needs {
     n: usize,
@@ -50,6 +53,7 @@ enum Need {
     SurvivesLossOf(usize),
 }
 
+/// The number of copies, and the sizes of the write and read quorums.
 #[derive(Clone, Copy, PartialEq)]
 struct Quorums {
     n: usize,
@@ -57,43 +61,42 @@ struct Quorums {
     r: usize,
 }
 
-pub fn question(seed: u64, dice: &mut Dice) -> Question {
-    let n = dice.one_of(&[3, 4, 5, 5, 6, 7]);
+pub fn question(seed: u64, rng: &mut Rng) -> Question {
+    let n = rng.choose(&[3, 4, 5, 5, 6, 7]);
     let pairs = (1..=n).flat_map(|w| (1..=n).map(move |r| Quorums { n, w, r }));
     let (pairs, lists) = (Vec::from_iter(pairs), lists_of_needs(n));
-    // Each of the pairs would be the key of some needs. So none stands out as the sensible one.
-    let (offered, fitting) = dice.until(|dice| {
-        let offered = dice.some_of(&pairs, CHOICES);
-        let overlapping = offered.iter().filter(|it| it.give(Need::FreshReads));
+    // Each offered pair is the answer to some list of needs. So none stands out as the sensible one.
+    let (offered, lists_by_choice) = rng.retry(|rng| {
+        let offered = rng.sample(&pairs, CHOICES);
+        let overlapping = offered.iter().filter(|pair| pair.meets(Need::FreshReads));
         if overlapping.count() != CHOICES - 1 {
             return None;
         }
-        let fitting = offered.iter().map(|key| {
-            let fitting = lists
-                .iter()
-                .filter(|needs| single_out(needs, *key, &offered));
-            Some(Vec::from_iter(fitting)).filter(|fitting| !fitting.is_empty())
-        });
-        let fitting: Vec<_> = fitting.collect::<Option<_>>()?;
-        Some((offered, fitting))
+        let lists_for = |pair: &Quorums| {
+            let is_fitting = |needs: &&Vec<Need>| singles_out(needs, *pair, &offered);
+            let fitting = Vec::from_iter(lists.iter().filter(is_fitting));
+            (!fitting.is_empty()).then_some(fitting)
+        };
+        let lists_by_choice: Vec<_> = offered.iter().map(lists_for).collect::<Option<_>>()?;
+        Some((offered, lists_by_choice))
     });
-    let key = dice.below(CHOICES);
-    let needs = dice.one_of(&fitting[key]).clone();
-    let needs = Needs { n, needs };
+    let key = rng.below(CHOICES);
+    let needs = rng.choose(&lists_by_choice[key]).clone();
+    let facts = Needs { n, needs };
     let choices = offered.iter().map(|pair| AnswerChoice {
         words: format!("W = {}, R = {}", pair.w, pair.r),
-        evidence: match needs.needs.iter().find(|need| !pair.give(**need)) {
-            Some(need) => pair.failure(*need, needs.picture()),
-            None => needs.met_by(*pair),
+        evidence: match facts.needs.iter().find(|need| !pair.meets(**need)) {
+            Some(need) => pair.why_missed(*need, facts.picture()),
+            None => facts.why_met(*pair),
         },
     });
     // Books teach overlap as the rule of quorums, so a question without it has to say so.
-    let waived = if needs.needs.contains(&Need::FreshReads) {
+    let overlap_note = if facts.needs.contains(&Need::FreshReads) {
         ""
     } else {
         tr!("Reads may return old values, so W + R > N is not required.")
     };
-    let count = needs.needs.len();
+    let count = facts.needs.len();
     Question {
         kind: QuestionKind::Quorum,
         seed,
@@ -105,13 +108,13 @@ pub fn question(seed: u64, dice: &mut Dice) -> Question {
                 "W and R must meet this requirement, and no other rule applies.",
                 "W and R must meet these {count} requirements, and no other rule applies."
             ),
-            waived,
+            overlap_note,
         ]),
-        picture: needs.picture(),
+        picture: facts.picture(),
         choices: choices.collect(),
         key,
         terms: TERMS,
-        facts: Facts(Setting::Quorum(needs)),
+        facts: Facts(Setting::Quorum(facts)),
     }
 }
 
@@ -132,19 +135,21 @@ fn lists_of_needs(n: usize) -> Vec<Vec<Need>> {
     lists
 }
 
-/// Whether only the key gives all of these needs, and each of them rules something out. Overlap is the point of quorums, so
-/// it is asked for whenever the key has it.
-fn single_out(needs: &[Need], key: Quorums, offered: &[Quorums]) -> bool {
-    let suffices = |pair: &Quorums| needs.iter().all(|need| pair.give(*need));
-    needs.contains(&Need::FreshReads) == key.give(Need::FreshReads)
-        && offered.iter().all(|pair| suffices(pair) == (*pair == key))
+/// Whether only `answer` meets all of these needs, and each of them rules something out. Overlap is the point of quorums, so
+/// it is required whenever the answer has it.
+fn singles_out(needs: &[Need], answer: Quorums, offered: &[Quorums]) -> bool {
+    let suffices = |pair: &Quorums| needs.iter().all(|need| pair.meets(*need));
+    needs.contains(&Need::FreshReads) == answer.meets(Need::FreshReads)
+        && offered
+            .iter()
+            .all(|pair| suffices(pair) == (*pair == answer))
         && needs
             .iter()
-            .all(|need| offered.iter().any(|pair| !pair.give(*need)))
+            .all(|need| offered.iter().any(|pair| !pair.meets(*need)))
 }
 
 impl Need {
-    fn words(self) -> String {
+    fn text(self) -> String {
         match self {
             Need::FreshReads => tr!("A read sees every write that is done").to_owned(),
             Need::WritesWithout(down) => trn!(
@@ -167,7 +172,7 @@ impl Need {
 }
 
 impl Needs {
-    fn met_by(&self, Quorums { n, w, r }: Quorums) -> Evidence {
+    fn why_met(&self, Quorums { n, w, r }: Quorums) -> Evidence {
         let sums = self.needs.iter().map(|need| match need {
             Need::FreshReads => tr!("Quorums overlap: {w} + {r} > {n}."),
             Need::WritesWithout(down) => tr!("Writes work: {w} ≤ {n} − {down}."),
@@ -184,25 +189,19 @@ impl Needs {
     }
 
     fn picture(&self) -> Illustration {
-        let words = self
-            .needs
-            .iter()
-            .map(|need| tr!("{clause}.", clause = need.words()));
-        let mut picture = Illustration::new(sentences(&Vec::from_iter(words)));
-        let pitch = HEIGHT / self.needs.len() as i32;
-        for (place, need) in (0..).zip(&self.needs) {
-            let (count, y) = (self.n, place * pitch + pitch / 2 + 13);
-            if place > 0 {
-                picture.line(
-                    (8, place * pitch),
-                    (WIDTH - 8, place * pitch),
-                    "rule",
-                    Line::Thin,
-                );
+        let sentence = |need: &Need| tr!("{clause}.", clause = need.text());
+        let description = sentences(&Vec::from_iter(self.needs.iter().map(sentence)));
+        let mut picture = Illustration::new(description);
+        let height = HEIGHT / self.needs.len() as i32;
+        for (index, need) in (0..).zip(&self.needs) {
+            let (count, top) = (self.n, index * height);
+            let y = top + height / 2 + 13;
+            if index > 0 {
+                picture.line((8, top), (WIDTH - 8, top), "rule", Line::Thin);
             }
-            let words = need.words();
-            let size = fitting(15, 42, &words);
-            picture.bold((WIDTH / 2, y - REACH - 17), size, "ink", &words);
+            let text = need.text();
+            let size = fitted_size(15, 42, &text);
+            picture.bold((WIDTH / 2, y - HALF_HEIGHT - 17), size, "ink", &text);
             match *need {
                 Need::FreshReads => {
                     let written = tr!(context: "short label in a picture", "x = 1, done");
@@ -214,14 +213,9 @@ impl Needs {
                 Need::WritesWithout(down)
                 | Need::ReadsWithout(down)
                 | Need::SurvivesLossOf(down) => {
+                    let row = CopyRow { count, y };
                     for copy in 0..count {
-                        CopyRow { count, y }.copy(
-                            &mut picture,
-                            copy,
-                            "follower",
-                            "",
-                            copy >= count - down,
-                        );
+                        row.draw_copy(&mut picture, copy, "follower", "", copy >= count - down);
                     }
                 }
             }
@@ -231,7 +225,7 @@ impl Needs {
 }
 
 impl Quorums {
-    fn give(self, need: Need) -> bool {
+    fn meets(self, need: Need) -> bool {
         match need {
             Need::FreshReads => self.w + self.r > self.n,
             Need::WritesWithout(down) => self.w + down <= self.n,
@@ -240,8 +234,8 @@ impl Quorums {
         }
     }
 
-    /// What goes wrong if the store lacks this.
-    fn harm(self, need: Need) -> String {
+    /// What goes wrong if these quorums miss the need.
+    fn consequence(self, need: Need) -> String {
         let Quorums { n, w, r } = self;
         match need {
             Need::FreshReads => {
@@ -273,19 +267,18 @@ impl Quorums {
         }
     }
 
-    /// A run in which the store lacks this.
-    fn failure(self, need: Need, asked: Illustration) -> Evidence {
-        let words = self.harm(need);
+    /// The evidence that these quorums miss the need. `asked` is the picture of the question.
+    fn why_missed(self, need: Need, asked: Illustration) -> Evidence {
+        let consequence = self.consequence(need);
+        let scenario = self.scenario_text(need, &in_english(|| self.consequence(need)));
         let required = tr!(
             "One requirement is “{requirement}”.",
-            requirement = need.words()
+            requirement = need.text()
         );
         Evidence {
-            picture: self.picture(need, words.clone()),
-            proof: Some(Witness::Run(
-                self.run(need, &in_english(|| self.harm(need))),
-            )),
-            words: sentences(&[required, words]),
+            picture: self.picture(need, consequence.clone()),
+            proof: Some(Witness::Run(scenario)),
+            words: sentences(&[required, consequence]),
             asked: Some(asked),
             lesson: match need {
                 Need::FreshReads => Paragraph::MakeTheGroupsOverlap,
@@ -294,16 +287,17 @@ impl Quorums {
         }
     }
 
-    fn run(self, need: Need, says: &str) -> String {
+    /// A scenario in the text form in which the need is missed.
+    fn scenario_text(self, need: Need, caption: &str) -> String {
         let Quorums { n, w, r } = self;
-        let each = |copies: &[&str], before: &str, after: &str| {
+        let lines = |copies: &[&str], before: &str, after: &str| {
             String::from_iter(copies.iter().map(|copy| format!("{before}{copy}{after}\n")))
         };
         let write = format!(
             "Mia writes x = 1 reaching {} gets done\n",
             COPIES[..w].join(", ")
         );
-        let crashes = |down: usize| each(&COPIES[n - down..n], "", " crashes");
+        let crashes = |down: usize| lines(&COPIES[n - down..n], "", " crashes");
         let (events, end) = match need {
             Need::FreshReads => {
                 let asked = names(&Vec::from_iter(n - r..n)).join(", ");
@@ -321,25 +315,20 @@ impl Quorums {
                 )
             }
             Need::SurvivesLossOf(_) => {
-                let missed = each(&COPIES[w..n], "x = 1 never reaches ", "");
-                let losses = each(&COPIES[..w], "", " loses its disk");
+                let missed = lines(&COPIES[w..n], "x = 1 never reaches ", "");
+                let losses = lines(&COPIES[..w], "", " loses its disk");
                 (
                     write + &missed + &losses,
                     "expect broken no_acked_write_lost\n",
                 )
             }
         };
-        let head = run_head(
-            &format!("W = {w} and R = {r} of {n} copies"),
-            n,
-            w,
-            r,
-            "x = 0",
-        );
-        format!("{head}{events}say {says}\n{end}")
+        let title = format!("W = {w} and R = {r} of {n} copies");
+        let head = scenario_header(&title, n, w, r, "x = 0");
+        format!("{head}{events}say {caption}\n{end}")
     }
 
-    fn picture(self, need: Need, words: String) -> Illustration {
+    fn picture(self, need: Need, description: String) -> Illustration {
         let Quorums { n, w, r } = self;
         let (written, down, asked) = match need {
             Need::FreshReads => (0..w, 0..0, n - r..n),
@@ -347,7 +336,7 @@ impl Quorums {
             Need::ReadsWithout(down) => (0..0, n - down..n, 0..n - down),
             Need::SurvivesLossOf(_) => (0..w, 0..w, 0..0),
         };
-        let mut picture = Illustration::new(words);
+        let mut picture = Illustration::new(description);
         let row = CopyRow {
             count: n,
             y: HEIGHT / 2,
@@ -356,46 +345,36 @@ impl Quorums {
             let (hue, value) = if written.contains(&copy) {
                 (NEW, "1")
             } else {
-                (INITIAL, "0")
+                (INITIAL_HUE, "0")
             };
-            row.copy(&mut picture, copy, hue, value, down.contains(&copy));
+            row.draw_copy(&mut picture, copy, hue, value, down.contains(&copy));
         }
-        row.asks(
-            &mut picture,
-            WRITER_Y,
-            &Vec::from_iter(written),
-            REACH + 3,
-            (NEW, Line::Solid),
-        );
-        row.asks(
-            &mut picture,
-            READER_Y,
-            &Vec::from_iter(asked),
-            REACH + 3,
-            ("read", Line::Dashed),
-        );
+        let ([written, asked], gap) = ([written, asked].map(Vec::from_iter), HALF_HEIGHT + 3);
+        row.draw_requests(&mut picture, WRITER_Y, &written, gap, (NEW, Line::Solid));
+        row.draw_requests(&mut picture, READER_Y, &asked, gap, ("read", Line::Dashed));
         let done = tr!(context: "short label in a picture", "Mia: x = 1, done");
-        let mut harm = |y, words: &str| person(&mut picture, y, "bad", Pill::Hollow, words);
+        let mut draw_failure =
+            |y, text: &str| draw_client(&mut picture, y, "bad", Pill::Hollow, text);
         match need {
-            Need::FreshReads => harm(
+            Need::FreshReads => draw_failure(
                 READER_Y,
                 &tr!(context: "short label in a picture", "Noah gets {value}", value = 0),
             ),
-            Need::WritesWithout(down) => harm(
+            Need::WritesWithout(down) => draw_failure(
                 WRITER_Y,
                 &tr!(context: "short label in a picture", "Mia waits: {answers} of {w}", answers = n - down),
             ),
-            Need::ReadsWithout(down) => harm(
+            Need::ReadsWithout(down) => draw_failure(
                 READER_Y,
                 &tr!(context: "short label in a picture", "Noah waits: {answers} of {r}", answers = n - down),
             ),
-            Need::SurvivesLossOf(_) => harm(
+            Need::SurvivesLossOf(_) => draw_failure(
                 READER_Y,
                 tr!(context: "short label in a picture", "x = 1 is lost"),
             ),
         }
         if matches!(need, Need::FreshReads | Need::SurvivesLossOf(_)) {
-            person(&mut picture, WRITER_Y, NEW, Pill::Filled, done);
+            draw_client(&mut picture, WRITER_Y, NEW, Pill::Filled, done);
         }
         picture
     }

@@ -1,18 +1,20 @@
-//! What can this read return? The copies hold three versions of a key, and a read takes the newest that R of them have.
+//! Generates the question "What can this read return?". The copies hold three versions of one value, and a quorum read returns the
+//! newest version among any R copies that are up.
 
 use serde::Serialize;
 use text::language::{either, in_english, joined, listed, sentences};
 use text::{msg, tr, trn};
 
 use super::{
-    CHOICES, COPIES, DOWN, Facts, Setting, names, run_head, shown_name, shown_names, term,
+    CHOICES, COPIES, DOWN, Facts, Setting, display_name, display_names, names, scenario_header,
+    term,
 };
-use crate::dice::Dice;
-use crate::drawing::copies::{CopyRow, REACH, person};
+use crate::drawing::copies::{CopyRow, HALF_HEIGHT, draw_client};
 use crate::drawing::{HUES, Illustration, Line, Pill, WIDTH};
+use crate::rng::Rng;
 use crate::{AnswerChoice, DefinedTerm, Evidence, Paragraph, Question, QuestionKind, Witness};
 
-/// The sets of versions that can be a choice. The oldest one alone would need no thought.
+/// The sets of versions that can be a choice. Version 0 is the oldest, and alone it would need no thought.
 const SETS: [&[usize]; 6] = [&[1], &[2], &[0, 1], &[0, 2], &[1, 2], &[0, 1, 2]];
 const VERSIONS: usize = 3;
 const READER_Y: i32 = 254;
@@ -36,28 +38,28 @@ pub struct StoreSetup {
 struct Replica {
     version: usize,
     is_down: bool,
-    /// A newer version that is on its way to it.
+    /// A newer version that is in flight to this copy.
     coming: Option<usize>,
 }
 
-/// One way for the read to go.
-struct Reading {
+/// One possible execution of the read.
+struct Execution {
     asked: Vec<usize>,
-    /// The copy that gets its newer version first.
+    /// The copy that gets its newer version just before the read.
     updated: Option<usize>,
 }
 
-pub fn question(seed: u64, dice: &mut Dice) -> Question {
-    let sets = dice.some_of(&SETS, CHOICES);
-    let key = dice.below(CHOICES);
+pub fn question(seed: u64, rng: &mut Rng) -> Question {
+    let sets = rng.sample(&SETS, CHOICES);
+    let key = rng.below(CHOICES);
     // A larger number is not always the newer one.
-    let values = dice.some_of(&[1, 2, 3, 4, 5, 6, 7, 8, 9], VERSIONS);
-    let (count, r) = dice.one_of(&[(4, 2), (5, 2), (5, 3)]);
-    let store = dice.until(|dice| {
-        StoreSetup::draw(dice, &values, count, r).filter(|store| store.possible() == sets[key])
+    let values = rng.sample(&[1, 2, 3, 4, 5, 6, 7, 8, 9], VERSIONS);
+    let (count, r) = rng.choose(&[(4, 2), (5, 2), (5, 3)]);
+    let store = rng.retry(|rng| {
+        StoreSetup::random(rng, &values, count, r).filter(|store| store.possible() == sets[key])
     });
     let choices = sets.iter().map(|set| AnswerChoice {
-        words: store.either(set),
+        words: store.choice_text(set),
         evidence: store.evidence(set),
     });
     Question {
@@ -78,61 +80,61 @@ pub fn question(seed: u64, dice: &mut Dice) -> Question {
 }
 
 impl StoreSetup {
-    fn draw(dice: &mut Dice, values: &[u8], count: usize, r: usize) -> Option<StoreSetup> {
+    fn random(rng: &mut Rng, values: &[u8], count: usize, r: usize) -> Option<StoreSetup> {
         let mut copies = Vec::from_iter((0..count).map(|_| Replica {
-            version: dice.below(VERSIONS),
+            version: rng.below(VERSIONS),
             is_down: false,
             coming: None,
         }));
-        // If a copy were down only where that hides a version, it would give the key away.
-        copies[dice.below(count)].is_down = dice.below(4) > 0;
-        let (late, version) = (
-            &mut copies[dice.below(count)],
-            dice.between(1, VERSIONS - 1),
-        );
-        late.coming = Some(version).filter(|version| *version > late.version && !late.is_down);
+        // If a copy were down only where that hides a version, it would give the answer away.
+        copies[rng.below(count)].is_down = rng.below(4) > 0;
+        let late = &mut copies[rng.below(count)];
+        let version = rng.between(1, VERSIONS - 1);
+        late.coming = (version > late.version && !late.is_down).then_some(version);
         let has_newest = copies.iter().any(|copy| copy.version == VERSIONS - 1);
         let has_oldest = copies.iter().any(|copy| copy.version == 0 && !copy.is_down);
-        // Otherwise the values in the picture would too often be the key.
-        let shows_middle = copies
-            .iter()
-            .any(|copy| copy.version == 1 || copy.coming == Some(1));
+        // Otherwise the values in the picture would too often be the answer.
+        let shows_middle = (copies.iter()).any(|copy| copy.version == 1 || copy.coming == Some(1));
         let values = values.to_vec();
         (has_newest && has_oldest && shows_middle).then_some(StoreSetup { values, copies, r })
     }
 
-    /// The places of the copies that are up, and of which this is true.
-    fn up(&self, is_meant: impl Fn(&Replica) -> bool) -> Vec<usize> {
+    /// The indices of the copies that are up and match the predicate.
+    fn up_copies(&self, predicate: impl Fn(&Replica) -> bool) -> Vec<usize> {
         let all = self.copies.iter().enumerate();
-        let meant = all.filter(|(_, copy)| !copy.is_down && is_meant(copy));
-        meant.map(|(place, _)| place).collect()
+        let matching = all.filter(|(_, copy)| !copy.is_down && predicate(copy));
+        matching.map(|(index, _)| index).collect()
     }
 
-    /// A copy that can give this version. One that has it comes before one that may get it.
+    /// A copy that can return this version, preferably one that has it already.
     fn source(&self, version: usize) -> Option<usize> {
-        let having = self.up(|copy| copy.version == version).into_iter();
-        having
-            .chain(self.up(|copy| copy.coming == Some(version)))
+        let holders = self.up_copies(|copy| copy.version == version).into_iter();
+        holders
+            .chain(self.up_copies(|copy| copy.coming == Some(version)))
             .next()
     }
 
-    /// A read returns a version if one copy gives it, and R - 1 others have nothing newer.
-    fn reading(&self, version: usize) -> Option<Reading> {
+    /// An execution that returns this version: one copy has it, and R - 1 others have nothing newer.
+    fn execution(&self, version: usize) -> Option<Execution> {
         let source = self.source(version)?;
-        let mut asked = self.up(|copy| copy.version <= version);
-        asked.sort_by_key(|place| *place != source);
+        let mut asked = self.up_copies(|copy| copy.version <= version);
+        asked.sort_by_key(|index| *index != source);
         let mut asked = asked.get(..self.r)?.to_vec();
         asked.sort_unstable();
-        let updated = Some(source).filter(|source| self.copies[*source].version != version);
-        Some(Reading { asked, updated })
+        let updated = (self.copies[source].version != version).then_some(source);
+        Some(Execution { asked, updated })
     }
 
     fn possible(&self) -> Vec<usize> {
-        Vec::from_iter((0..VERSIONS).filter(|version| self.reading(*version).is_some()))
+        Vec::from_iter((0..VERSIONS).filter(|version| self.execution(*version).is_some()))
     }
 
-    fn either(&self, versions: &[usize]) -> String {
-        let values = Vec::from_iter(versions.iter().map(|it| self.values[*it].to_string()));
+    fn choice_text(&self, versions: &[usize]) -> String {
+        let values = Vec::from_iter(
+            versions
+                .iter()
+                .map(|version| self.values[*version].to_string()),
+        );
         match &values[..] {
             [value] => tr!(context: "answer to choose", "Only {value}"),
             _ => either(&values),
@@ -142,27 +144,29 @@ impl StoreSetup {
     fn evidence(&self, claimed: &[usize]) -> Evidence {
         let possible = self.possible();
         let missed = possible.iter().find(|version| !claimed.contains(version));
-        let too_many = claimed.iter().find(|version| !possible.contains(version));
-        match (missed, too_many) {
-            (Some(version), _) => self.can(*version),
-            (None, Some(version)) => self.cannot(*version),
+        let impossible = claimed.iter().find(|version| !possible.contains(version));
+        match (missed, impossible) {
+            (Some(version), _) => self.why_possible(*version),
+            (None, Some(version)) => self.why_impossible(*version),
             (None, None) => {
-                let can = possible.iter().map(|version| self.can(*version).words);
+                let reasons = possible
+                    .iter()
+                    .map(|version| self.why_possible(*version).words);
                 let others = (0..VERSIONS).filter(|version| !possible.contains(version));
-                let each = can.chain(others.map(|version| self.cannot(version).words));
+                let reasons =
+                    reasons.chain(others.map(|version| self.why_impossible(version).words));
                 Evidence {
-                    words: sentences(&Vec::from_iter(each)),
+                    words: sentences(&Vec::from_iter(reasons)),
                     // The picture shows the oldest result, which is the one that surprises.
-                    ..self.can(possible[0])
+                    ..self.why_possible(possible[0])
                 }
             }
         }
     }
 
-    /// How the read goes if it returns this value.
-    fn how(reading: &Reading, value: u8) -> String {
-        let copies = listed(&shown_names(&reading.asked));
-        match reading.updated.map(|copy| shown_name(COPIES[copy])) {
+    fn describe_read(execution: &Execution, value: u8) -> String {
+        let copies = listed(&display_names(&execution.asked));
+        match execution.updated.map(|copy| display_name(COPIES[copy])) {
             Some(copy) => {
                 tr!("Noah gets {value} if {value} reaches {copy} first, and he asks {copies}.")
             }
@@ -170,27 +174,29 @@ impl StoreSetup {
         }
     }
 
-    fn can(&self, version: usize) -> Evidence {
-        let reading = self.reading(version).expect("the version is possible");
+    fn why_possible(&self, version: usize) -> Evidence {
+        let execution = self.execution(version).expect("the version is possible");
         let value = self.values[version];
-        let says = in_english(|| Self::how(&reading, value));
+        let caption = in_english(|| Self::describe_read(&execution, value));
         Evidence {
-            picture: self.picture(Some((&reading, version)), &[]),
-            proof: Some(Witness::Run(self.run(&reading, value, &says))),
-            words: Self::how(&reading, value),
+            picture: self.picture(Some((&execution, version)), &[]),
+            proof: Some(Witness::Run(
+                self.scenario_text(&execution, value, &caption),
+            )),
+            words: Self::describe_read(&execution, value),
             asked: None,
-            lesson: match reading.updated {
+            lesson: match execution.updated {
                 Some(_) => Paragraph::BeforeDone,
                 None => Paragraph::MakeTheGroupsOverlap,
             },
         }
     }
 
-    fn cannot(&self, version: usize) -> Evidence {
+    fn why_impossible(&self, version: usize) -> Evidence {
         let value = self.values[version];
         let (why, witness) = if self.source(version).is_some() {
-            let newer = self.up(|copy| copy.version > version);
-            let (r, copies) = (self.r, either(&shown_names(&newer)));
+            let newer = self.up_copies(|copy| copy.version > version);
+            let (r, copies) = (self.r, either(&display_names(&newer)));
             (
                 trn!(
                     r,
@@ -200,19 +206,14 @@ impl StoreSetup {
                 newer,
             )
         } else {
-            let having = (0..self.copies.len()).filter(|it| self.copies[*it].version == version);
-            match Vec::from_iter(having) {
-                down if down.is_empty() => {
-                    (tr!("No copy has it, or will get it.").to_owned(), down)
-                }
-                down => (
-                    tr!(
-                        "Only {copy} has it, and is down.",
-                        copy = shown_name(COPIES[down[0]])
-                    ),
-                    down,
-                ),
-            }
+            let holders =
+                (0..self.copies.len()).filter(|copy| self.copies[*copy].version == version);
+            let down = Vec::from_iter(holders);
+            let why = match down.first().map(|index| display_name(COPIES[*index])) {
+                None => tr!("No copy has it, or will get it.").to_owned(),
+                Some(copy) => tr!("Only {copy} has it, and is down."),
+            };
+            (why, down)
         };
         Evidence {
             words: sentences(&[tr!("Noah can’t get {value}."), why]),
@@ -223,38 +224,34 @@ impl StoreSetup {
         }
     }
 
-    fn run(&self, reading: &Reading, result: u8, says: &str) -> String {
+    /// The read as a scenario in the text form.
+    fn scenario_text(&self, execution: &Execution, result: u8, caption: &str) -> String {
         let (count, start) = (self.copies.len(), format!("x = {}", self.values[0]));
-        let mut run = run_head(
-            &format!("A read that returns {result}"),
-            count,
-            1,
-            self.r,
-            &start,
-        );
+        let title = format!("A read that returns {result}");
+        let mut text = scenario_header(&title, count, 1, self.r, &start);
         for version in 1..VERSIONS {
             let reached =
-                Vec::from_iter((0..count).filter(|it| self.copies[*it].version >= version));
+                Vec::from_iter((0..count).filter(|copy| self.copies[*copy].version >= version));
             let (value, reached) = (self.values[version], names(&reached).join(", "));
-            run += &format!("Mia writes x = {value} reaching {reached}\n");
+            text += &format!("Mia writes x = {value} reaching {reached}\n");
         }
         for (copy, name) in self.copies.iter().zip(COPIES) {
             if copy.is_down {
-                run += &format!("{name} crashes\n");
+                text += &format!("{name} crashes\n");
             }
         }
-        if let Some(copy) = reading.updated {
-            run += &format!("x = {result} reaches {}\n", COPIES[copy]);
+        if let Some(copy) = execution.updated {
+            text += &format!("x = {result} reaches {}\n", COPIES[copy]);
         }
-        let asked = names(&reading.asked).join(", ");
-        run + &format!("Noah reads x from {asked} gets {result}\nsay {says}\n")
+        let asked = names(&execution.asked).join(", ");
+        text + &format!("Noah reads x from {asked} gets {result}\nsay {caption}\n")
     }
 
-    fn words(&self) -> String {
+    fn description(&self) -> String {
         let values = Vec::from_iter(self.values.iter().map(u8::to_string));
         let values = joined(&values, &|first, next| tr!("{first}, then {next}"));
-        let each = self.copies.iter().zip(COPIES).map(|(copy, name)| {
-            let (name, value) = (shown_name(name), self.values[copy.version]);
+        let parts = self.copies.iter().zip(COPIES).map(|(copy, name)| {
+            let (name, value) = (display_name(name), self.values[copy.version]);
             match copy.coming.map(|version| self.values[version]) {
                 Some(newer) => tr!("{name} has {value}, and {newer} is on its way there."),
                 None if copy.is_down => tr!("{name} has {value}, and is down."),
@@ -262,34 +259,21 @@ impl StoreSetup {
             }
         });
         sentences(&Vec::from_iter(
-            [tr!("x was {values}.")].into_iter().chain(each),
+            [tr!("x was {values}.")].into_iter().chain(parts),
         ))
     }
 
-    /// The copies, perhaps with a read and the version that it returns, or with those that prevent a result.
-    fn picture(&self, read: Option<(&Reading, usize)>, blamed: &[usize]) -> Illustration {
-        let mut picture = Illustration::new(self.words());
+    /// Draws the copies, perhaps with a read and the version that it returns, or with `blamed` copies that prevent a result.
+    fn picture(&self, read: Option<(&Execution, usize)>, blamed: &[usize]) -> Illustration {
+        let mut picture = Illustration::new(self.description());
         let value = |version: usize| self.values[version].to_string();
-        picture.text(
-            (56, 24),
-            13,
-            "ink-2",
-            tr!(context: "short label of a value", "oldest"),
-        );
-        picture.text(
-            (WIDTH - 56, 24),
-            13,
-            "ink-2",
-            tr!(context: "short label of a value", "newest"),
-        );
+        let oldest = tr!(context: "short label of a value", "oldest");
+        let newest = tr!(context: "short label of a value", "newest");
+        picture.note((56, 24), oldest);
+        picture.note((WIDTH - 56, 24), newest);
         for (version, x) in [112, 180, 248].into_iter().enumerate() {
-            picture.pill(
-                (x, 24),
-                (38, 32),
-                HUES[version],
-                Pill::Filled,
-                &value(version),
-            );
+            let hue = HUES[version];
+            picture.pill((x, 24), (38, 32), hue, Pill::Filled, &value(version));
             if version > 0 {
                 picture.arrow((x - 43, 24), (x - 25, 24), "wire", Line::Solid);
             }
@@ -297,63 +281,57 @@ impl StoreSetup {
         picture.line((8, 50), (WIDTH - 8, 50), "rule", Line::Thin);
         let count = self.copies.len();
         let row = CopyRow { count, y: 150 };
-        for (place, copy) in self.copies.iter().enumerate() {
-            let (x, y) = row.at(place);
-            if blamed.contains(&place) {
-                picture.halo((x, y), row.size());
+        for (index, copy) in self.copies.iter().enumerate() {
+            let (x, y) = row.centre(index);
+            if blamed.contains(&index) {
+                picture.highlight((x, y), row.size());
             }
-            let has_arrived = read.is_some_and(|(reading, _)| reading.updated == Some(place));
+            let has_arrived = read.is_some_and(|(execution, _)| execution.updated == Some(index));
             if let Some(version) = copy.coming {
-                let (words, pill, line) = if has_arrived {
-                    (
-                        tr!(context: "short label of a value", "arrives"),
-                        Pill::Filled,
-                        Line::Solid,
-                    )
+                let (label, pill, line) = if has_arrived {
+                    let label = tr!(context: "short label of a value", "arrives");
+                    (label, Pill::Filled, Line::Solid)
                 } else {
-                    (
-                        tr!(context: "short label of a value", "on its way"),
-                        Pill::Dashed,
-                        Line::Dashed,
-                    )
+                    let label = tr!(context: "short label of a value", "on its way");
+                    (label, Pill::Dashed, Line::Dashed)
                 };
-                picture.text((x, 64), 13, "ink-2", words);
+                picture.note((x, 64), label);
                 picture.pill((x, 88), (34, 26), HUES[version], pill, &value(version));
-                picture.arrow((x, 103), (x, y - REACH - 3), HUES[version], line);
+                picture.arrow((x, 103), (x, y - HALF_HEIGHT - 3), HUES[version], line);
             }
-            let version = copy.coming.filter(|_| has_arrived).unwrap_or(copy.version);
-            row.copy(
-                &mut picture,
-                place,
-                HUES[version],
-                &value(version),
-                copy.is_down,
+            let version = match copy.coming {
+                Some(newer) if has_arrived => newer,
+                _ => copy.version,
+            };
+            let hue = HUES[version];
+            row.draw_copy(&mut picture, index, hue, &value(version), copy.is_down);
+            picture.bold(
+                (x, y + HALF_HEIGHT + 16),
+                14,
+                "ink",
+                display_name(COPIES[index]),
             );
-            picture.bold((x, y + REACH + 16), 14, "ink", shown_name(COPIES[place]));
             if copy.is_down {
-                picture.bold(
-                    (x, y - REACH - 16),
-                    13,
-                    "bad",
-                    tr!(context: "short label of a machine that does not work", "down"),
-                );
+                let down = tr!(context: "short label of a machine that does not work", "down");
+                picture.bold((x, y - HALF_HEIGHT - 16), 13, "bad", down);
             }
         }
         match read {
-            Some((reading, version)) => {
-                row.asks(
+            Some((execution, version)) => {
+                let style = ("read", Line::Dashed);
+                row.draw_requests(
                     &mut picture,
                     READER_Y,
-                    &reading.asked,
-                    REACH + 28,
-                    ("read", Line::Dashed),
+                    &execution.asked,
+                    HALF_HEIGHT + 28,
+                    style,
                 );
-                let words = tr!(context: "short label in a picture", "Noah gets {value}", value = value(version));
-                person(&mut picture, READER_Y, HUES[version], Pill::Filled, &words);
+                let label = tr!(context: "short label in a picture", "Noah gets {value}", value = value(version));
+                draw_client(&mut picture, READER_Y, HUES[version], Pill::Filled, &label);
             }
             None => {
-                let words = trn!(context: "short label in a picture", self.r, "Noah asks {r} copy", "Noah asks {r} copies", r = self.r);
-                person(&mut picture, READER_Y, "read", Pill::Dashed, &words);
+                let label = trn!(context: "short label in a picture", self.r, "Noah asks {r} copy", "Noah asks {r} copies", r = self.r);
+                draw_client(&mut picture, READER_Y, "read", Pill::Dashed, &label);
             }
         }
         picture

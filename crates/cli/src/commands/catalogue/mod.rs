@@ -1,4 +1,5 @@
-//! `catalogue`: holds a language's catalogue against today's texts, and converts it to PO and back.
+//! `replicascope catalogue`: compares a catalogue (the translations for one language) with the current English texts, and converts
+//! it between JSON and gettext's PO.
 
 mod placeholders;
 mod po;
@@ -13,30 +14,30 @@ use text::number::count;
 
 use crate::arguments::formats::CatalogueFormat;
 use crate::output::Text;
-use crate::{Outcome, bytes_of, shown};
+use crate::{Outcome, display_name, read_bytes};
 
-/// The catalogues that the command contains.
+/// The built-in catalogues, by language tag. English is first.
 pub const SHIPPED: [(&str, &str); 3] = [
     ("en", include_str!("../../../../../web/languages/en.json")),
     ("es", include_str!("../../../../../web/languages/es.json")),
     ("zh", include_str!("../../../../../web/languages/zh.json")),
 ];
 
-/// Today's texts, each with what a catalogue has for it.
-struct Compared {
+/// A catalogue, matched against the current English texts.
+struct Comparison {
     file: CatalogueFile,
-    /// The English entry, and the forms of its translation. There are none if it is missing.
+    /// Each English entry, with the plural forms of its translation. There are none if it is missing.
     texts: Vec<(CatalogueEntry, Vec<String>)>,
-    /// The translations that none of today's texts asks for.
+    /// The translations that no current text uses.
     unused: Vec<CatalogueEntry>,
 }
 
 pub fn catalogue(name: &OsStr, format: CatalogueFormat) -> Result<Outcome, String> {
     let bytes = match SHIPPED.iter().find(|(tag, _)| name == *tag) {
         Some((_, text)) => text.as_bytes().to_vec(),
-        None => bytes_of(name, BYTES_MAX)?,
+        None => read_bytes(name, BYTES_MAX)?,
     };
-    let in_file = |why: String| format!("{}: {why}", shown(name));
+    let in_file = |why: String| format!("{}: {why}", display_name(name));
     let (mut file, fuzzy) = if po::is_po(&bytes) {
         po::read(&bytes).map_err(in_file)?
     } else {
@@ -47,87 +48,90 @@ pub fn catalogue(name: &OsStr, format: CatalogueFormat) -> Result<Outcome, Strin
         file.entries.clear();
         file.note.clear();
     }
-    let compared = Compared::of(file).map_err(in_file)?;
-    let mut complaints = Vec::new();
+    let comparison = Comparison::of(file).map_err(in_file)?;
+    let mut warnings = Vec::new();
     if fuzzy > 0 {
         let fuzzy = count(fuzzy, "translation is", "translations are");
-        complaints.push(format!("{fuzzy} marked as fuzzy, and so left out"));
+        warnings.push(format!("{fuzzy} marked as fuzzy, and so left out"));
     }
-    if compared.file.version < VERSION
+    if comparison.file.version < VERSION
         && format != CatalogueFormat::Text
-        && !compared.unused.is_empty()
+        && !comparison.unused.is_empty()
     {
-        complaints.push(
+        warnings.push(
             "version 1 has no contexts. If unused texts belong to a story of yours, move its title into the context \
              “story title”, and its other words into “story”"
                 .to_owned(),
         );
     }
-    let plural = Plural::read(&compared.file.plural).map_err(in_file)?;
-    for (english, forms) in &compared.texts {
-        complaints.extend(placeholders::dropped(english, forms, &plural));
+    let plural = Plural::read(&comparison.file.plural).map_err(in_file)?;
+    for (english, forms) in &comparison.texts {
+        warnings.extend(placeholders::dropped(english, forms, &plural));
     }
-    let language = language_tag(name).filter(|_| !is_template);
-    let print = match format {
-        CatalogueFormat::Text => compared.out_of_date(&shown(name)),
-        CatalogueFormat::Po => po::written(&compared, language.as_deref(), plural.forms).into(),
-        CatalogueFormat::Json => compared.json().into(),
+    let language = if is_template {
+        None
+    } else {
+        language_tag(name)
+    };
+    let text = match format {
+        CatalogueFormat::Text => comparison.report(&display_name(name)),
+        CatalogueFormat::Po => po::write(&comparison, language.as_deref(), plural.forms).into(),
+        CatalogueFormat::Json => comparison.json().into(),
     };
     Ok(Outcome {
-        complaints: complaints.into_iter().map(in_file).collect(),
-        ..Outcome::fine(print)
+        warnings: warnings.into_iter().map(in_file).collect(),
+        ..Outcome::ok(text)
     })
 }
 
-/// A catalogue's file is named after its language.
+/// The language that a catalogue's file is named after.
 fn language_tag(name: &OsStr) -> Option<String> {
     let tag = Path::new(name).file_stem()?.to_str()?.replace('_', "-");
     catalogues_for(&tag).ok()?;
     Some(tag)
 }
 
-impl Compared {
-    fn of(file: CatalogueFile) -> Result<Compared, String> {
+impl Comparison {
+    fn of(file: CatalogueFile) -> Result<Comparison, String> {
         let catalogue = Catalogue::of(&file)?;
         let english = CatalogueFile::read(SHIPPED[0].1.as_bytes())?.entries;
         // Version 1 has each form as a text of its own.
-        let found_by = |context: &str, text: &str| match file.version {
+        let lookup_key = |context: &str, text: &str| match file.version {
             1 => (String::new(), key("", text).0),
             _ => (context.to_owned(), key(context, text).0),
         };
-        let each_form = |it: &CatalogueEntry| {
-            Vec::from_iter(it.forms.iter().map(|form| found_by(&it.context, form)))
+        let form_keys = |entry: &CatalogueEntry| {
+            Vec::from_iter(
+                entry
+                    .forms
+                    .iter()
+                    .map(|form| lookup_key(&entry.context, form)),
+            )
         };
-        let asked = BTreeSet::from_iter(english.iter().flat_map(each_form));
+        let used_keys = BTreeSet::from_iter(english.iter().flat_map(form_keys));
         let mut unused = file.entries.clone();
-        unused.retain(|it| !asked.contains(&found_by(&it.context, &it.english)));
+        unused.retain(|entry| !used_keys.contains(&lookup_key(&entry.context, &entry.english)));
         let translated = |entry| {
             let forms = catalogue.translation_of(&entry);
             (entry, forms.unwrap_or_default())
         };
-        Ok(Compared {
+        Ok(Comparison {
             texts: english.into_iter().map(translated).collect(),
             unused,
             file,
         })
     }
 
-    fn out_of_date(&self, name: &str) -> Text {
+    fn report(&self, name: &str) -> Text {
         let missing = self.texts.iter().filter(|(_, forms)| forms.is_empty());
         let missing = Vec::from_iter(missing.map(|(english, _)| ("missing", english)));
         let mut text = Text::default();
-        for (what, entry) in missing
-            .iter()
-            .copied()
-            .chain(self.unused.iter().map(|it| ("unused ", it)))
-        {
+        let unused = self.unused.iter().map(|entry| ("unused ", entry));
+        for (status, entry) in missing.iter().copied().chain(unused) {
+            let english = &entry.english;
             match &*entry.context {
-                "" => writeln!(text, "{what}  {:?}", entry.english),
-                context => writeln!(
-                    text,
-                    "{what}  {:?}, in the context {context:?}",
-                    entry.english
-                ),
+                "" => writeln!(text, "{status}  {english:?}"),
+                context => writeln!(text, "{status}  {english:?}, in the context {context:?}"),
             }
         }
         let (all, unused) = (self.texts.len(), self.unused.len());
@@ -139,12 +143,10 @@ impl Compared {
         text
     }
 
-    /// The file in today's version. It keeps the unused translations, which may be those of a teacher's own story.
+    /// The catalogue in the current JSON format. It keeps the unused translations, which may be those of a teacher's own story.
     fn json(self) -> String {
-        let translated = self
-            .texts
-            .into_iter()
-            .filter(|(_, forms)| !forms.is_empty());
+        let texts = self.texts.into_iter();
+        let translated = texts.filter(|(_, forms)| !forms.is_empty());
         let entries = translated.map(|(english, forms)| CatalogueEntry { forms, ..english });
         let entries = entries.chain(self.unused).collect();
         CatalogueFile {

@@ -1,4 +1,4 @@
-//! gettext's PO format. The crates for it panic on a damaged file, or don't say in which line it is damaged.
+//! Reads and writes gettext's PO format. The crates for it panic on a damaged file, or don't say in which line it is damaged.
 
 use std::collections::BTreeMap;
 use std::fmt::Write;
@@ -7,13 +7,13 @@ use std::mem;
 use text::catalogue::{BYTES_MAX, CatalogueEntry, CatalogueFile, ENGLISH_PLURAL, VERSION};
 use text::phrase::cut;
 
-use super::Compared;
+use super::Comparison;
 use super::placeholders::is_brace_format;
 
 /// The fields of the header that have a catalogue's `plural` and `note`.
 const PLURAL: &str = "Plural-Forms: ";
 const NOTE: &str = "X-Note: ";
-/// What may follow a backslash, and what the two stand for.
+/// The escapes: the character after the backslash, and the one that they stand for.
 const ESCAPES: [(char, char); 5] = [
     ('\\', '\\'),
     ('"', '"'),
@@ -28,16 +28,16 @@ pub fn is_po(file: &[u8]) -> bool {
     text.lines().any(|line| line.starts_with("msgid"))
 }
 
-/// All of today's texts with their translations, and then the unused ones. A template has no language.
-pub fn written(compared: &Compared, language: Option<&str>, plural_forms: usize) -> String {
+/// Formats all current texts with their translations, and then the unused ones. A template has no language.
+pub fn write(comparison: &Comparison, language: Option<&str>, plural_forms: usize) -> String {
+    // How many texts share each context and singular.
     let mut uses = BTreeMap::new();
-    for (english, _) in &compared.texts {
-        *uses
-            .entry((&english.context, &english.forms[0]))
-            .or_insert(0) += 1;
+    for (english, _) in &comparison.texts {
+        let key = (&english.context, &english.forms[0]);
+        *uses.entry(key).or_insert(0) += 1;
     }
-    let mut po = header(&compared.file, language);
-    for (english, forms) in &compared.texts {
+    let mut po = header(&comparison.file, language);
+    for (english, forms) in &comparison.texts {
         po.push('\n');
         if is_brace_format(english) {
             po += "#, python-brace-format\n";
@@ -52,7 +52,7 @@ pub fn written(compared: &Compared, language: Option<&str>, plural_forms: usize)
         }
         write_entry(&mut po, &entry, singular, plural_forms);
     }
-    for entry in &compared.unused {
+    for entry in &comparison.unused {
         po += "\n#. Replicascope itself does not use this text.\n";
         let singular = (entry.forms.len() > 1).then_some(entry.english.as_str());
         write_entry(&mut po, entry, singular, plural_forms);
@@ -85,7 +85,7 @@ fn header(file: &CatalogueFile, language: Option<&str>) -> String {
         &format!("{PLURAL}{}", file.plural),
         &format!("{NOTE}{}", file.note.replace('\n', " ")),
     ];
-    let lines = lines.map(|line| quoted(&format!("{line}\n"))).join("\n");
+    let lines = lines.map(|line| quote(&format!("{line}\n"))).join("\n");
     format!("msgid \"\"\nmsgstr \"\"\n{lines}\n")
 }
 
@@ -95,9 +95,9 @@ fn write_entry(
     singular: Option<&str>,
     plural_forms: usize,
 ) {
-    let mut field = |name: &str, text: &str| _ = writeln!(po, "{name} {}", quoted(text));
-    let form = |number: usize| {
-        let form = entry.forms.get(number).or(entry.forms.first());
+    let mut field = |name: &str, text: &str| _ = writeln!(po, "{name} {}", quote(text));
+    let form = |index: usize| {
+        let form = entry.forms.get(index).or(entry.forms.first());
         form.map_or("", String::as_str)
     };
     if !entry.context.is_empty() {
@@ -106,8 +106,8 @@ fn write_entry(
     if let Some(singular) = singular {
         field("msgid", singular);
         field("msgid_plural", &entry.english);
-        for number in 0..plural_forms {
-            field(&format!("msgstr[{number}]"), form(number));
+        for index in 0..plural_forms {
+            field(&format!("msgstr[{index}]"), form(index));
         }
     } else {
         field("msgid", &entry.english);
@@ -115,25 +115,23 @@ fn write_entry(
     }
 }
 
-/// An entry while it is read.
+/// An entry that is being parsed.
 #[derive(Default)]
 struct PoEntry {
     is_fuzzy: bool,
-    /// Its keywords so far, each with its text.
+    /// The keywords so far, such as `msgid`, each with its text.
     fields: Vec<(String, String)>,
 }
 
 impl PoEntry {
     fn field(&self, name: &str) -> Option<&String> {
-        let found = self.fields.iter().find(|(each, _)| each == name);
+        let found = self.fields.iter().find(|(known, _)| known == name);
         found.map(|(_, text)| text)
     }
 
     fn forms(&self) -> Vec<String> {
-        let forms = self
-            .fields
-            .iter()
-            .filter(|(name, _)| name.starts_with("msgstr"));
+        let fields = self.fields.iter();
+        let forms = fields.filter(|(name, _)| name.starts_with("msgstr"));
         forms.map(|(_, text)| text.clone()).collect()
     }
 
@@ -163,19 +161,19 @@ pub fn read(file: &[u8]) -> Result<(CatalogueFile, u64), String> {
         entries: Vec::new(),
     };
     let mut fuzzy = 0;
-    for message in messages(&text)? {
-        let english = message.field("msgid_plural").or(message.field("msgid"));
-        let (english, forms) = (english.cloned().unwrap_or_default(), message.forms());
+    for entry in parse_entries(&text)? {
+        let english = entry.field("msgid_plural").or(entry.field("msgid"));
+        let (english, forms) = (english.cloned().unwrap_or_default(), entry.forms());
         if english.is_empty() {
             let header = |field| forms[0].lines().find_map(|line| line.strip_prefix(field));
             catalogue.plural = header(PLURAL).unwrap_or(ENGLISH_PLURAL).to_owned();
             catalogue.note = header(NOTE).unwrap_or_default().to_owned();
         } else if forms.iter().all(String::is_empty) {
             continue;
-        } else if message.is_fuzzy {
+        } else if entry.is_fuzzy {
             fuzzy += 1;
         } else {
-            let context = message.field("msgctxt").map_or("", String::as_str);
+            let context = entry.field("msgctxt").map_or("", String::as_str);
             let suffix = context_suffix(&english);
             let context = context.strip_suffix(&suffix).unwrap_or(context).to_owned();
             catalogue.entries.push(CatalogueEntry {
@@ -188,57 +186,57 @@ pub fn read(file: &[u8]) -> Result<(CatalogueFile, u64), String> {
     Ok((catalogue, fuzzy))
 }
 
-fn messages(text: &str) -> Result<Vec<PoEntry>, String> {
-    let (mut messages, mut open) = (Vec::new(), PoEntry::default());
+fn parse_entries(text: &str) -> Result<Vec<PoEntry>, String> {
+    let (mut entries, mut current) = (Vec::new(), PoEntry::default());
     for (number, line) in (1..).zip(text.lines().map(str::trim)) {
-        let wrong = |why: &str| format!("line {number}: “{}” {why}", cut(line, 60));
+        let error = |why: &str| format!("line {number}: “{}” {why}", cut(line, 60));
         let (keyword, rest) = line.split_at(line.find('"').unwrap_or(line.len()));
         let keyword = keyword.trim_end();
-        let goes_on = keyword.is_empty() || keyword.starts_with("msgstr");
-        if !goes_on && !open.forms().is_empty() {
-            messages.push(mem::take(&mut open));
+        let continues_entry = keyword.is_empty() || keyword.starts_with("msgstr");
+        if !continues_entry && !current.forms().is_empty() {
+            entries.push(mem::take(&mut current));
         }
         if line.is_empty() || line.starts_with('#') {
-            open.is_fuzzy |= line.starts_with("#,") && line.contains("fuzzy");
+            current.is_fuzzy |= line.starts_with("#,") && line.contains("fuzzy");
             // The flag before an obsolete entry is that entry's.
-            open.is_fuzzy &= !line.starts_with("#~");
+            current.is_fuzzy &= !line.starts_with("#~");
             continue;
         }
         let text = || {
-            unquoted(rest).ok_or_else(|| wrong(r#"needs one text in quotation marks. In it, only \\, \", \n, \t and \r are allowed"#))
+            unquote(rest).ok_or_else(|| error(r#"needs one text in quotation marks. In it, only \\, \", \n, \t and \r are allowed"#))
         };
-        let allowed = open.allowed();
-        match open.fields.last_mut() {
+        let allowed = current.allowed();
+        match current.fields.last_mut() {
             Some((_, last)) if keyword.is_empty() => *last += &text()?,
             _ if allowed.iter().any(|name| name == keyword) => {
-                open.fields.push((keyword.to_owned(), text()?))
+                current.fields.push((keyword.to_owned(), text()?))
             }
             _ if allowed.is_empty() => {
-                return Err(wrong("is unexpected here. Allowed: msgctxt, msgid"));
+                return Err(error("is unexpected here. Allowed: msgctxt, msgid"));
             }
             _ => {
-                return Err(wrong(&format!(
+                return Err(error(&format!(
                     "is unexpected here. Allowed: {}",
                     allowed.join(", ")
                 )));
             }
         }
     }
-    if !open.forms().is_empty() {
-        messages.push(open);
-    } else if !open.fields.is_empty() {
-        let (last, allowed) = (text.lines().count(), open.allowed().join(", "));
+    if !current.forms().is_empty() {
+        entries.push(current);
+    } else if !current.fields.is_empty() {
+        let (last, allowed) = (text.lines().count(), current.allowed().join(", "));
         return Err(format!(
             "line {last}: the file ends in the middle of an entry. Allowed: {allowed}"
         ));
     }
-    Ok(messages)
+    Ok(entries)
 }
 
-fn quoted(text: &str) -> String {
+fn quote(text: &str) -> String {
     let mut quoted = String::from('"');
     for character in text.chars() {
-        match ESCAPES.iter().find(|(_, meant)| *meant == character) {
+        match ESCAPES.iter().find(|(_, escaped)| *escaped == character) {
             Some((letter, _)) => quoted.extend(['\\', *letter]),
             None => quoted.push(character),
         }
@@ -246,7 +244,7 @@ fn quoted(text: &str) -> String {
     quoted + "\""
 }
 
-fn unquoted(quoted: &str) -> Option<String> {
+fn unquote(quoted: &str) -> Option<String> {
     let mut rest = quoted.strip_prefix('"')?.strip_suffix('"')?.chars();
     let mut text = String::new();
     while let Some(character) = rest.next() {
@@ -254,7 +252,7 @@ fn unquoted(quoted: &str) -> Option<String> {
             '"' => return None,
             '\\' => {
                 let letter = rest.next()?;
-                ESCAPES.iter().find(|(each, _)| *each == letter)?.1
+                ESCAPES.iter().find(|(known, _)| *known == letter)?.1
             }
             other => other,
         });

@@ -1,4 +1,4 @@
-//! Checks an exercise: visitors must have something to do, and a way to reach the goal.
+//! Checks an exercise (a scenario with a goal to reach by changing settings): the goal must not be reached yet, but be reachable.
 
 use std::sync::Arc;
 
@@ -10,49 +10,53 @@ use serde_json::Value as Json;
 /// How many open settings a message names.
 const NAMED_MAX: usize = 6;
 
-/// The solution, in words, if the scenario is an exercise that has no answer of its own, or one with a flaw.
+/// Returns the solution to print, if the scenario is an exercise that has no answer of its own, or one with a flaw.
 ///
 /// # Errors
-/// What is wrong with its goal.
+/// What is wrong with the goal.
 pub fn check(exercise: &Arc<Scenario>) -> Result<Option<String>, String> {
     let Some(goal) = &exercise.goal else {
         return Ok(None);
     };
     let locks = Locks::of(exercise);
-    if let Some(place) = locks.as_ref().and_then(|locks| locks.unknown(exercise)) {
-        return Err(format!("/goal/locked: the scenario has no field {place}"));
+    if let Some(pointer) = locks.as_ref().and_then(|locks| locks.unknown(exercise)) {
+        return Err(format!("/goal/locked: the scenario has no field {pointer}"));
     }
     if Attempt::new(exercise, None).finish() == Some(AttemptOutcome::Reached) {
         return Err("the goal is reached before anything is changed".to_owned());
     }
     if goal.answer.is_empty() {
-        let (changes, flaw) = solve_with_flaw(exercise).map_err(|unsolved| in_words(&unsolved))?;
-        return Ok(Some(solution(&changes, flaw)));
+        let (changes, flaw) =
+            solve_with_flaw(exercise).map_err(|unsolved| describe_unsolved(&unsolved))?;
+        return Ok(Some(describe_solution(&changes, flaw)));
     }
     let answered = exercise.with_throughout(&goal.answer);
     let answered = answered.map_err(|error| format!("/goal/answer does not fit: {error}"))?;
     let mut attempt = Attempt::at(exercise, &Arc::new(answered), None);
     attempt.run_all();
-    match missed(&attempt) {
+    match why_missed(&attempt) {
         Some(why) => Err(format!("/goal/answer does not reach the goal: {why}")),
-        None => Ok(attempt
-            .flaw()
-            .map(|flaw| solution(&goal.answer, Some(flaw)))),
+        None => Ok((attempt.flaw()).map(|flaw| describe_solution(&goal.answer, Some(flaw)))),
     }
 }
 
-fn solution(changes: &[(String, Json)], flaw: Option<Refutation>) -> String {
-    let changes =
-        Vec::from_iter(changes.iter().map(|(at, value)| format!("{at}={value}"))).join(" ");
+fn describe_solution(changes: &[(String, Json)], flaw: Option<Refutation>) -> String {
+    let changes = Vec::from_iter(
+        changes
+            .iter()
+            .map(|(path, value)| format!("{path}={value}")),
+    );
+    let changes = changes.join(" ");
     match flaw {
         Some(why) => format!("{changes}, but {why}"),
         None => changes,
     }
 }
 
-fn missed(attempt: &Attempt) -> Option<String> {
-    if let Some(place) = attempt.locked().first() {
-        return Some(format!("{place} is locked"));
+/// Why an attempt does not reach the goal, if it does not.
+fn why_missed(attempt: &Attempt) -> Option<String> {
+    if let Some(pointer) = attempt.locked().first() {
+        return Some(format!("{pointer} is locked"));
     }
     if let Some(why) = attempt.refutation() {
         return Some(why.to_string());
@@ -69,7 +73,7 @@ fn missed(attempt: &Attempt) -> Option<String> {
     })
 }
 
-fn in_words(unsolved: &Unsolved) -> String {
+fn describe_unsolved(unsolved: &Unsolved) -> String {
     let (open, tried) = (&unsolved.open, unsolved.tried);
     let open = match open.len() {
         0 => return "the goal has no solution: no setting is open. Name some in /knobs".to_owned(),

@@ -1,10 +1,10 @@
-//! Checks a puzzle as the page would solve it.
+//! Checks a puzzle by solving it, with the same search as the web app.
 
 use replication::explore::game::{Game, Outlook};
 use replication::scenario::Scenario;
 use scene::puzzle_board::finding;
 
-/// Its best score, or why it can't be done, as a sentence. Another one follows if its reasons say otherwise.
+/// Returns the best score, or why the puzzle has no solution. A second sentence follows if its `reasons` contradict that.
 ///
 /// # Errors
 /// If the search refuses the puzzle, or does not end within the limits of the page.
@@ -12,7 +12,8 @@ pub fn check(scenario: &Scenario) -> Result<String, String> {
     let mut game = Game::new(scenario).map_err(|why| format!("the puzzle: {why}"))?;
     while game.look_ahead(1_000) {}
     let (found, reasons) = (finding(&game), &game.puzzle().reasons);
-    let has_right_one = reasons.iter().any(|it| it.but.is_none());
+    // A reason without an objection ("but") is a right one.
+    let has_right_one = reasons.iter().any(|reason| reason.but.is_none());
     match game.best() {
         Outlook::Wins { .. } if has_right_one => Ok(format!(
             "{found} So no reason is right: give each one in /puzzle/reasons a “but”."

@@ -1,4 +1,4 @@
-//! `replicascope explore`: tries every order of events, within bounds, to find out whether a promise can be broken,
+//! `replicascope explore`: a bounded model checker. It tries every order of events, to find out whether a promise can be broken,
 //! or which results are possible.
 
 use std::hint;
@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use replication::explore::{Answer, Bounds, Found, LeftOut, Limit, Progress, Search, SearchTarget};
 use replication::fixes::RealSystem;
-use replication::promise::Promise;
+use replication::promise::{Promise, single_runs_only};
 use replication::scenario::{ClientOperation, Does, Promotion, ProtocolKind, Scenario};
 use replication::warning::beyond_the_model;
 use serde::Serialize;
@@ -21,13 +21,13 @@ use crate::input::source::load;
 use crate::output::progress::spinner;
 use crate::output::{self, Audience, BAD, GOOD, Text, UNSURE, files, report};
 use crate::runner::stop_with_ctrl_c;
-use crate::{INTERRUPTED, Outcome, UNMET, json, shown, warn_of};
+use crate::{EXIT_INTERRUPTED, EXIT_UNMET, Outcome, display_name, json_line, warn};
 
 mod one_more;
 mod results;
 
 /// The search takes this many steps before it checks whether the user has stopped it.
-const SLICE: u32 = 16_384;
+const SLICE_STEPS: u32 = 16_384;
 /// About how much memory a slice and the answer need, in bytes.
 const SPARE_BYTES: usize = 64 << 20;
 
@@ -40,13 +40,13 @@ struct Entry {
     /// Whether "never" holds only in the model: the real system can break the promise.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     unsure: bool,
-    /// If its preset does not count as measured: why, and what the preset leaves out.
+    /// Why the preset does not count as measured, and what it leaves out.
     #[serde(skip_serializing_if = "Option::is_none")]
     caveat: Option<String>,
     /// If nothing was found: whether one more read would change that.
     #[serde(skip_serializing_if = "Option::is_none")]
     one_more: Option<String>,
-    /// If nothing was found: something important that was not tried.
+    /// If nothing was found: a hint about an important fault that was not tried.
     #[serde(skip_serializing_if = "Option::is_none")]
     untried: Option<&'static str>,
     /// What can happen in the scenario's runs, and not in the search.
@@ -61,20 +61,20 @@ struct Entry {
     /// Whether the ordinary engine confirms the run that was found.
     #[serde(skip_serializing_if = "Option::is_none")]
     confirmed: Option<bool>,
-    /// That run.
+    /// The run that was found, as a scenario.
     #[serde(skip_serializing_if = "Option::is_none")]
     scenario: Option<Json>,
 }
 
-/// Searches for what was asked for.
+/// Runs the command.
 pub fn explore(arguments: &ExploreArguments, audience: Audience) -> Result<Outcome, String> {
     let file = &arguments.file;
-    check_target(arguments)?;
+    check_output(arguments)?;
     let source = load(file)?;
-    let scenario = source.changed(&arguments.changes, None)?;
-    warn_of(
-        &shown(file),
-        no_effect::in_a_search(&source.scenario, &arguments.changes),
+    let scenario = source.with_changes(&arguments.changes, None)?;
+    warn(
+        &display_name(file),
+        no_effect::search_warnings(&source.scenario, &arguments.changes),
     );
     let is_stopped = stop_with_ctrl_c();
     let is_stopped = || is_stopped.load(Ordering::Relaxed);
@@ -84,8 +84,8 @@ pub fn explore(arguments: &ExploreArguments, audience: Audience) -> Result<Outco
         search(arguments, &scenario, audience, &is_stopped)?
     };
     if is_stopped() {
-        outcome.exit = INTERRUPTED;
-        (outcome.complaints).push("interrupted: the results are partial".to_owned());
+        outcome.exit_code = EXIT_INTERRUPTED;
+        (outcome.warnings).push("interrupted: the results are partial".to_owned());
     }
     Ok(outcome)
 }
@@ -98,52 +98,47 @@ fn search(
     is_stopped: &dyn Fn() -> bool,
 ) -> Result<Outcome, String> {
     let file = &arguments.file;
-    if (scenario.promises()).any(|it| !it.is_standard() && it.search().is_none()) {
-        warn_of(
-            &shown(file),
-            replication::promise::single_runs_only(scenario),
-        );
+    let is_unsearchable = |promise: Promise| !promise.is_standard() && promise.search().is_none();
+    if scenario.promises().any(is_unsearchable) {
+        warn(&display_name(file), single_runs_only(scenario));
     }
-    let sought = arguments
-        .sought
-        .map_or_else(|| usual(scenario), |it| vec![it]);
-    let mut outcome = Outcome::fine(String::new());
+    let targets = match arguments.sought {
+        Some(target) => vec![target],
+        None => default_targets(scenario),
+    };
+    let mut outcome = Outcome::ok(String::new());
     let mut entries = Vec::new();
-    let (caveat, beyond) = (RealSystem::caveat(scenario), beyond_the_model(scenario));
-    for sought in sought {
+    let caveat = RealSystem::caveat(scenario);
+    let unmodelled = beyond_the_model(scenario);
+    for sought in targets {
         let bounds = arguments.bounds(scenario.seed);
         let search = Search::after_own_run(scenario, sought, bounds);
         let mut search = search.map_err(|error| {
-            format!(
-                "{}: {error}{}",
-                shown(file),
-                shown_by_own_run(scenario, arguments)
-            )
+            let hint = own_run_hint(scenario, arguments);
+            format!("{}: {error}{hint}", display_name(file))
         })?;
-        let mut finish =
+        let mut complete =
             |search: &mut _| finish(search, Search::advance, Search::stop_at, is_stopped);
-        finish(&mut search);
+        complete(&mut search);
         let one_more = match search.answer() {
             Answer::Never | Answer::Untested => {
-                one_more::ask(scenario, sought, bounds, &mut finish)
+                one_more::check(scenario, sought, bounds, &mut complete)
             }
             _ => None,
         };
         if let Answer::Broken(found) = search.answer() {
-            let is_unexpected = scenario
-                .expect
-                .kept
+            let kept = &scenario.expect.kept;
+            let expects_kept = kept
                 .iter()
-                .copied()
-                .any(|it| Some(it) == sought.promise())
-                && arguments.changes.is_empty();
+                .any(|promise| Some(*promise) == sought.promise());
+            let is_unexpected = expects_kept && arguments.changes.is_empty();
             if is_unexpected || !found.is_confirmed {
-                outcome.exit = UNMET;
+                outcome.exit_code = EXIT_UNMET;
             }
             save(&found, arguments, &mut outcome)?;
         }
         let untried = match search.answer() {
-            Answer::Never | Answer::Untested => untried(scenario, &bounds, |hinted| {
+            Answer::Never | Answer::Untested => untried_hint(scenario, &bounds, |hinted| {
                 Search::new(scenario, sought, hinted).is_ok()
             }),
             _ => None,
@@ -152,7 +147,7 @@ fn search(
             unsure: matches!(search.answer(), Answer::Never)
                 && sought
                     .promise()
-                    .is_some_and(|promise| beyond.contains(&promise)),
+                    .is_some_and(|promise| unmodelled.contains(&promise)),
             caveat: caveat.clone(),
             one_more,
             untried,
@@ -165,36 +160,32 @@ fn search(
     }
     let notes = notes(&entries, arguments);
     match audience {
-        Audience::People => outcome.print = text(caveat.as_deref(), &entries, &notes),
-        Audience::Programs if !arguments.prints_the_run() => outcome.print = json(&entries).into(),
+        Audience::People => outcome.text = text(caveat.as_deref(), &entries, &notes),
+        Audience::Programs if !arguments.prints_the_run() => {
+            outcome.text = json_line(&entries).into()
+        }
         // The standard output has only the run.
         Audience::Programs => {
-            let answers = entries
+            let answer = |entry: &Entry| format!("{}: {}", entry.sought, entry.summary());
+            let lines = entries
                 .iter()
-                .map(|it| format!("{}: {}", it.sought, it.said()));
-            let said = answers.chain(notes.into_iter().map(str::to_owned));
-            outcome.complaints.extend(caveat.into_iter().chain(said));
+                .map(answer)
+                .chain(notes.into_iter().map(str::to_owned));
+            outcome.warnings.extend(caveat.into_iter().chain(lines));
         }
     }
     Ok(outcome)
 }
 
-/// If a file can't be searched, its own run may still answer the question. This goes after the refusal.
-fn shown_by_own_run(scenario: &Scenario, arguments: &ExploreArguments) -> String {
-    let run = crate::run_to_the_end(
-        &Arc::new(scenario.clone()),
-        arguments.bounds(scenario.seed).seed,
-    );
+/// If a file can't be searched, its own run may still break the promise. Returns a sentence about that, to follow the error.
+fn own_run_hint(scenario: &Scenario, arguments: &ExploreArguments) -> String {
+    let seed = arguments.bounds(scenario.seed).seed;
+    let run = crate::run_to_end(&Arc::new(scenario.clone()), seed);
     let is_sought = |promise: &Promise| {
-        arguments
-            .sought
-            .is_none_or(|sought| sought.promise() == Some(*promise))
+        (arguments.sought).is_none_or(|sought| sought.promise() == Some(*promise))
     };
-    let broken = run
-        .violations()
-        .iter()
-        .map(|violation| violation.promise)
-        .find(is_sought);
+    let mut promises = run.violations().iter().map(|violation| violation.promise);
+    let broken = promises.find(is_sought);
     broken.map_or_else(String::new, |promise| {
         format!(
             ". The file’s own run shows that “{}” can be broken",
@@ -204,19 +195,21 @@ fn shown_by_own_run(scenario: &Scenario, arguments: &ExploreArguments) -> String
 }
 
 /// What is searched for without `--promise`. Only a read of several keys can test a consistent prefix.
-fn usual(scenario: &Scenario) -> Vec<SearchTarget> {
-    let is_view =
+fn default_targets(scenario: &Scenario) -> Vec<SearchTarget> {
+    let is_multi_read =
         |operation| matches!(operation, ClientOperation::Read(keys) if keys.iter().count() > 1);
-    let has_view = scenario.clients.iter().any(|client| {
-        matches!(&client.does, Does::Steps(steps) if steps.iter().any(|step| is_view(step.act.deed)))
+    let has_multi_read = scenario.clients.iter().any(|client| {
+        matches!(&client.does, Does::Steps(steps) if steps.iter().any(|step| is_multi_read(step.act.deed)))
     });
     let all = Search::promises(scenario).into_iter();
-    all.filter(|it| scenario.watches(*it) && (has_view || *it != Promise::ConsistentPrefix))
-        .map(SearchTarget::from)
-        .collect()
+    all.filter(|promise| {
+        scenario.watches(*promise) && (has_multi_read || *promise != Promise::ConsistentPrefix)
+    })
+    .map(SearchTarget::from)
+    .collect()
 }
 
-/// Goes on with a search until it is over, the user stops it, or the system has no more memory for it.
+/// Advances a search until it is over, the user stops it, or the system has no more memory for it.
 fn finish<S>(
     search: &mut S,
     advance: fn(&mut S, u32) -> Progress,
@@ -225,31 +218,31 @@ fn finish<S>(
 ) {
     let spinner = spinner("");
     loop {
-        let progress = advance(search, SLICE);
+        let progress = advance(search, SLICE_STEPS);
         if progress.is_over || is_stopped() {
             return;
         }
-        spinner.set_message(so_far(&progress, spinner.elapsed()));
-        // Its tables grow by doubling.
+        spinner.set_message(progress_message(&progress, spinner.elapsed()));
+        // The search's tables grow by doubling.
         if !can_allocate(progress.bytes + SPARE_BYTES) {
             return stop_at(search, Limit::Memory);
         }
     }
 }
 
-/// Keeps a run where `--output` says.
+/// Saves a run where `--output` says.
 fn save(found: &Found, arguments: &ExploreArguments, outcome: &mut Outcome) -> Result<(), String> {
     let run = || found.scenario.to_text() + "\n";
     match arguments.output.file() {
         Some(path) => files::write(&[(path.into(), run().into_bytes())])?,
-        None if arguments.prints_the_run() => outcome.print = run().into(),
+        None if arguments.prints_the_run() => outcome.text = run().into(),
         None => {}
     }
     Ok(())
 }
 
 /// Refuses an `--output` that would destroy the input, or mix two documents.
-fn check_target(arguments: &ExploreArguments) -> Result<(), String> {
+fn check_output(arguments: &ExploreArguments) -> Result<(), String> {
     let allowed = match arguments.output.file() {
         None if arguments.prints_the_run() && arguments.output.format == AnswerFormat::Json => {
             "--format json prints there too, and has the run as “scenario”; leave out one of the two"
@@ -272,8 +265,8 @@ fn can_allocate(bytes: usize) -> bool {
     can
 }
 
-/// What breaks most promises is a crash or, with one leader, a failover.
-fn untried(
+/// A hint about a fault that these bounds exclude. What breaks most promises is a crash or, with one leader, a failover.
+fn untried_hint(
     scenario: &Scenario,
     bounds: &Bounds,
     is_allowed: impl Fn(Bounds) -> bool,
@@ -344,17 +337,17 @@ fn entry(search: &Search, sought: SearchTarget) -> Entry {
 
 impl Entry {
     /// The answer on one line. The search has the user's own names, because it may write them to a file.
-    fn said(&self) -> String {
+    fn summary(&self) -> String {
         let unsure = self
             .unsure
             .then(|| "Unsure: the real system can break it. In the model:".to_owned());
         let sentences = unsure.iter().chain([&self.sentence]).chain(&self.one_more);
-        output::line(&sentences.cloned().collect::<Vec<_>>().join(" "))
+        output::escape_line(&sentences.cloned().collect::<Vec<_>>().join(" "))
     }
 }
 
 fn text(caveat: Option<&str>, entries: &[Entry], notes: &[&str]) -> Text {
-    let mut text = report::caveat(caveat);
+    let mut text = report::caveat_paragraph(caveat);
     for entry in entries {
         let style = match entry.answer {
             "broken" => BAD,
@@ -362,13 +355,13 @@ fn text(caveat: Option<&str>, entries: &[Entry], notes: &[&str]) -> Text {
             _ => UNSURE,
         };
         text.styled(style, entry.sought);
-        writeln!(text, ": {}", entry.said());
+        writeln!(text, ": {}", entry.summary());
     }
     notes.iter().for_each(|note| writeln!(text, "{note}"));
     text
 }
 
-/// What holds for all answers.
+/// The notes to print below all answers.
 fn notes(entries: &[Entry], arguments: &ExploreArguments) -> Vec<&'static str> {
     let mut notes = Vec::from_iter(entries.iter().find_map(|entry| entry.untried));
     if arguments.output.path.is_none() && entries.iter().any(|entry| entry.scenario.is_some()) {
@@ -380,7 +373,7 @@ fn notes(entries: &[Entry], arguments: &ExploreArguments) -> Vec<&'static str> {
     notes
 }
 
-fn so_far(progress: &Progress, took: Duration) -> String {
+fn progress_message(progress: &Progress, took: Duration) -> String {
     let per_s = f64::from(progress.states) / took.as_secs_f64().max(0.001);
     format!(
         "{} states, {} open, {} steps deep, {} MB, {per_s:.0} a second",

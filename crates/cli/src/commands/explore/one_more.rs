@@ -1,27 +1,27 @@
-//! What a search can't know: whether one more read would break the promise. If the search was small, this finds out.
+//! A follow-up to a search that found no violation: would one more read, by any client, break the promise?
 
 use replication::explore::{Answer, Bounds, Search, SearchTarget};
 use replication::scenario::Scenario;
 use serde_json::json;
 
-/// Each search with one more read may find this many states.
-const STATES: u32 = 300_000;
+/// The most states of each search with one more read.
+const STATES_MAX: u32 = 300_000;
 
-/// Searches again, each time with one more read by another client. `finish` ends a search. Returns the answer in a
+/// Searches again, each time with one more read by another client. `finish` runs a search to its end. Returns the answer in a
 /// sentence, or nothing if no client can read once more.
-pub fn ask(
+pub fn check(
     scenario: &Scenario,
     sought: SearchTarget,
     bounds: Bounds,
     finish: &mut dyn FnMut(&mut Search),
 ) -> Option<String> {
-    let (mut is_open, mut tried) = (false, 0);
+    let (mut is_incomplete, mut tried) = (false, 0);
     for client in 0..scenario.clients.len() {
-        let Some(more) = with_a_read(scenario, client) else {
+        let Some(extended) = with_extra_read(scenario, client) else {
             continue;
         };
-        let states = STATES.min(bounds.states);
-        let Ok(mut search) = Search::new(&more, sought, Bounds { states, ..bounds }) else {
+        let states = STATES_MAX.min(bounds.states);
+        let Ok(mut search) = Search::new(&extended, sought, Bounds { states, ..bounds }) else {
             continue;
         };
         finish(&mut search);
@@ -34,19 +34,19 @@ pub fn ask(
                 ));
             }
             Answer::Never | Answer::Untested => {}
-            Answer::Stopped(_) | Answer::Open => is_open = true,
+            Answer::Stopped(_) | Answer::Open => is_incomplete = true,
         }
     }
-    let says = if is_open {
+    let sentence = if is_incomplete {
         "One more read may still break it: there were too many states to try them all."
     } else {
         "One more read by any client does not change that."
     };
-    (tried > 0).then(|| says.to_owned())
+    (tried > 0).then(|| sentence.to_owned())
 }
 
-/// The same scenario, but at the end this client reads what it wrote or read last.
-fn with_a_read(scenario: &Scenario, client: usize) -> Option<Scenario> {
+/// The scenario with one more step, in which this client reads what it wrote or read last.
+fn with_extra_read(scenario: &Scenario, client: usize) -> Option<Scenario> {
     let mut document = scenario.document.clone();
     let steps = document["clients"][client]["does"].as_array_mut()?;
     let last = steps.last()?;

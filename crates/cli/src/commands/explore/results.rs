@@ -1,4 +1,5 @@
-//! `replicascope explore --results`: what the reads can return, and what the copies can hold in the end.
+//! `replicascope explore --results`: lists every combination of values that the reads can return, and that the replicas can hold
+//! in the end.
 
 use replication::explore::{
     Bounds, FinalValue, Found, Got, LeftOut, Limit, OutcomeSearch, Possible, ReadResult,
@@ -9,10 +10,10 @@ use replication::scenario::{Names, Scenario};
 use serde_json::{Value as Json, json};
 use textwrap::core::display_width;
 
-use super::{finish, save, untried};
+use super::{finish, save, untried_hint};
 use crate::arguments::ExploreArguments;
 use crate::output::{self, Audience, FAINT, GOOD, TITLE, Text, UNSURE, report};
-use crate::{Outcome, UNMET, json, shown};
+use crate::{EXIT_UNMET, Outcome, display_name, json_line};
 
 /// The version of the JSON.
 const VERSION: u32 = 1;
@@ -25,24 +26,27 @@ pub fn list(
     is_stopped: &dyn Fn() -> bool,
 ) -> Result<Outcome, String> {
     let bounds = arguments.bounds(scenario.seed);
-    let outcomes = OutcomeSearch::new(scenario, bounds);
-    let mut outcomes = outcomes.map_err(|error| format!("{}: {error}", shown(&arguments.file)))?;
+    let search = OutcomeSearch::new(scenario, bounds);
+    let mut search =
+        search.map_err(|error| format!("{}: {error}", display_name(&arguments.file)))?;
     finish(
-        &mut outcomes,
+        &mut search,
         OutcomeSearch::advance,
         OutcomeSearch::stop_at,
         is_stopped,
     );
-    outcomes.stop();
-    let reads = outcomes.reads().iter().map(|it| &it.run);
+    search.stop();
+    let reads = search.reads().iter().map(|row| &row.run);
     let runs: Vec<&Found> = reads
-        .chain(outcomes.finals().iter().map(|it| &it.run))
+        .chain(search.finals().iter().map(|row| &row.run))
         .collect();
-    let mut outcome = Outcome::fine(String::new());
+    let mut outcome = Outcome::ok(String::new());
     if runs.iter().any(|run| !run.is_confirmed) {
-        outcome.exit = UNMET;
+        outcome.exit_code = EXIT_UNMET;
     }
-    if let Some(number) = arguments.pick.filter(|_| !is_stopped()) {
+    if let Some(number) = arguments.pick
+        && !is_stopped()
+    {
         let count = runs.len();
         let run = runs.get(usize::from(number) - 1).ok_or_else(|| {
             format!(
@@ -51,88 +55,82 @@ pub fn list(
         })?;
         save(run, arguments, &mut outcome)?;
     }
+    let is_allowed = |hinted| OutcomeSearch::new(scenario, hinted).is_ok();
+    let hint = || untried_hint(scenario, &bounds, is_allowed);
     let notes = [
-        untried(scenario, &bounds, |hinted| {
-            OutcomeSearch::new(scenario, hinted).is_ok()
-        })
-        .filter(|_| outcomes.is_complete()),
+        search.is_complete().then(hint).flatten(),
         (arguments.output.path.is_none() && !runs.is_empty())
             .then_some("To watch a run, add --pick NUMBER -o FILE, and open FILE in the web app."),
     ];
     let caveat = RealSystem::caveat(scenario);
     match audience {
         Audience::People => {
-            outcome.print.append(report::caveat(caveat.as_deref()));
+            let paragraph = report::caveat_paragraph(caveat.as_deref());
+            outcome.text.append(paragraph);
             if LeftOut::of(scenario, &bounds).contains(&LeftOut::Script) {
                 writeln!(
-                    outcome.print,
+                    outcome.text,
                     "These results leave out the crashes, cuts and other events that this file plans.\n"
                 );
             }
-            outcome.print.append(text(&outcomes, &scenario.names));
-            (notes.iter().flatten()).for_each(|note| writeln!(outcome.print, "{note}"));
+            outcome.text.append(text(&search, &scenario.names));
+            (notes.iter().flatten()).for_each(|note| writeln!(outcome.text, "{note}"));
         }
         Audience::Programs if !arguments.prints_the_run() => {
-            let mut document = document(&outcomes, scenario, &bounds);
+            let mut document = document(&search, scenario, &bounds);
             if let Some(caveat) = caveat {
                 document["caveat"] = caveat.into();
             }
-            outcome.print = json(&document).into();
+            outcome.text = json_line(&document).into();
         }
         // The standard output has only the run.
         Audience::Programs => outcome
-            .complaints
-            .extend(caveat.into_iter().chain([outcomes.sentence()])),
+            .warnings
+            .extend(caveat.into_iter().chain([search.sentence()])),
     }
     Ok(outcome)
 }
 
-fn text(outcomes: &OutcomeSearch, names: &Names) -> Text {
-    let (mut text, reads, finals) = (Text::default(), outcomes.reads(), outcomes.finals());
-    let read = |it: &ReadResult| {
-        let (client, key) = (names.client(it.op.client), names.key(it.key));
-        (format!("{client}: {key}"), it.text(names))
+fn text(search: &OutcomeSearch, names: &Names) -> Text {
+    let (mut text, reads, finals) = (Text::default(), search.reads(), search.finals());
+    let read_cell = |read: &ReadResult| {
+        let (client, key) = (names.client(read.op.client), names.key(read.key));
+        (format!("{client}: {key}"), read.text(names))
     };
-    table(&mut text, "The reads can return", reads, 1, read);
-    let held = |it: &FinalValue| (names.key(it.key).to_owned(), it.text(names));
-    table(
-        &mut text,
-        "The final values can be",
-        finals,
-        reads.len() + 1,
-        held,
-    );
-    if finals
-        .iter()
-        .flat_map(|it| &it.result)
-        .any(FinalValue::differs)
-    {
+    add_table(&mut text, "The reads can return", reads, 1, read_cell);
+    let final_cell = |last: &FinalValue| (names.key(last.key).to_owned(), last.text(names));
+    let title = "The final values can be";
+    add_table(&mut text, title, finals, reads.len() + 1, final_cell);
+    let mut values = finals.iter().flat_map(|possible| &possible.result);
+    if values.any(FinalValue::differs) {
         writeln!(text, "≠ means that the copies differ.");
     }
-    if outcomes.is_complete() {
+    if search.is_complete() {
         text.styled(GOOD, "complete")
     } else {
         text.styled(UNSURE, "not complete")
     }
-    writeln!(text, ": {}", outcomes.sentence());
+    writeln!(text, ": {}", search.sentence());
     text
 }
 
 /// Adds a row for each result, numbered from `first`. `cell` gives the heading and the text of each part.
-fn table<T>(
+fn add_table<T>(
     text: &mut Text,
     title: &str,
     results: &[Possible<T>],
     first: usize,
     cell: impl Fn(&T) -> (String, String),
 ) {
-    let Some(any) = results.first() else { return };
-    let headings = any.result.iter().map(|it| output::line(&cell(it).0));
+    let Some(sample) = results.first() else {
+        return;
+    };
+    let headings = (sample.result.iter()).map(|part| output::escape_line(&cell(part).0));
     let mut rows = vec![Vec::from_iter(
         ["No.".to_owned()].into_iter().chain(headings),
     )];
     for (number, possible) in (first..).zip(results) {
-        let cells = possible.result.iter().map(|it| output::line(&cell(it).1));
+        let cells = (possible.result.iter()).map(|part| output::escape_line(&cell(part).1));
         rows.push([number.to_string()].into_iter().chain(cells).collect());
     }
     let width = |column: usize| rows.iter().map(|row| display_width(&row[column])).max();
@@ -155,54 +153,55 @@ fn table<T>(
     writeln!(text);
 }
 
-fn document(outcomes: &OutcomeSearch, scenario: &Scenario, bounds: &Bounds) -> Json {
-    let (names, reads) = (&scenario.names, outcomes.reads());
-    let values = |values: &[Value]| Json::from_iter(values.iter().map(|it| value(*it, names)));
-    let read = |it: &ReadResult| {
-        let (got, seen) = match &it.got {
+fn document(search: &OutcomeSearch, scenario: &Scenario, bounds: &Bounds) -> Json {
+    let (names, reads) = (&scenario.names, search.reads());
+    let values =
+        |values: &[Value]| Json::from_iter(values.iter().map(|value| value_json(*value, names)));
+    let read_json = |read: &ReadResult| {
+        let (got, seen) = match &read.got {
             Got::Values(seen) => ("values", &seen[..]),
             Got::Refused => ("refused", &[][..]),
             Got::Skipped => ("skipped", &[][..]),
             _ => ("no_answer", &[][..]),
         };
         json!({
-            "client": scenario.clients[usize::from(it.op.client.0)].name, "step": it.op.number,
-            "key": names.key(it.key), "got": got, "values": values(seen),
+            "client": scenario.clients[usize::from(read.op.client.0)].name, "step": read.op.number,
+            "key": names.key(read.key), "got": got, "values": values(seen),
         })
     };
-    let held = |it: &FinalValue| {
-        let copies = Json::from_iter(it.copies.iter().map(|copy| values(copy)));
-        json!({ "key": names.key(it.key), "differ": it.differs(), "copies": copies })
+    let final_json = |last: &FinalValue| {
+        let copies = Json::from_iter(last.copies.iter().map(|copy| values(copy)));
+        json!({ "key": names.key(last.key), "differ": last.differs(), "copies": copies })
     };
-    let limit = outcomes.limit().map(|limit| match limit {
+    let limit = search.limit().map(|limit| match limit {
         Limit::States => "states",
         Limit::Memory => "memory",
         Limit::Steps => "steps",
     });
     json!({
         "version": VERSION,
-        "complete": outcomes.is_complete(),
+        "complete": search.is_complete(),
         "limit": limit,
         "left_out": LeftOut::of(scenario, bounds),
-        "sentence": outcomes.sentence(),
-        "states": outcomes.progress().states,
-        "reads": entries(reads, 1, read),
-        "finals": entries(outcomes.finals(), reads.len() + 1, held),
+        "sentence": search.sentence(),
+        "states": search.progress().states,
+        "reads": entries_json(reads, 1, read_json),
+        "finals": entries_json(search.finals(), reads.len() + 1, final_json),
     })
 }
 
-fn entries<T>(results: &[Possible<T>], first: usize, part: impl Fn(&T) -> Json) -> Json {
-    let entry = |(number, it): (usize, &Possible<T>)| {
+fn entries_json<T>(results: &[Possible<T>], first: usize, part: impl Fn(&T) -> Json) -> Json {
+    let entry = |(number, possible): (usize, &Possible<T>)| {
         json!({
-            "number": number, "result": Json::from_iter(it.result.iter().map(&part)),
-            "confirmed": it.run.is_confirmed, "at_us": it.run.at.0, "scenario": it.run.scenario.document,
+            "number": number, "result": Json::from_iter(possible.result.iter().map(&part)),
+            "confirmed": possible.run.is_confirmed, "at_us": possible.run.at.0, "scenario": possible.run.scenario.document,
         })
     };
     (first..).zip(results).map(entry).collect()
 }
 
 /// A value as a scenario spells it.
-fn value(value: Value, names: &Names) -> Json {
+fn value_json(value: Value, names: &Names) -> Json {
     match value {
         Value::Absent => Json::Null,
         Value::Number(number) => number.into(),

@@ -1,36 +1,34 @@
-//! The short answer of `replicascope fixes`: a few fixes that hold, for the promise that the file is about.
+//! The default output of `replicascope fixes`: a few fixes that work, for the most important broken promise.
 
 use std::sync::Arc;
 
-use narration::{FixRow, fix_rows};
+use narration::fix_rows;
 use replication::fixes::{Finding, FixSearch, RealSystem};
-use replication::promise::{Promise, State};
+use replication::promise::Promise;
 use replication::scenario::Scenario;
 
-use super::{Lookahead, Outage, Pile, explained_trial, watching, write_row};
+use super::{Lookahead, Outage, Pile, broken_promises, explained_trial, watching, write_row};
 use crate::output::progress::spinner;
 use crate::output::{TITLE, Text, report};
 use crate::runner::Runner;
 
-/// So many fixes come with their evidence. The others have only their name, their setting and their cost.
-const IN_FULL: usize = 3;
+/// How many fixes are printed with their evidence. The others have only their name, their setting and their cost.
+const DETAILED_MAX: usize = 3;
 
-/// Takes the next lines of the answer.
-type Say<'a> = &'a mut dyn FnMut(Text) -> Result<(), String>;
+/// Receives the next lines of the output.
+type Sink<'a> = &'a mut dyn FnMut(Text) -> Result<(), String>;
 
-/// Says what is broken, and then the advice. Returns `false`, and says nothing, if no promise is broken that was asked for.
+/// Prints what is broken, and then the advice. Returns `false`, and prints nothing, if no promise that was asked for is broken.
 pub fn advise(
     scenario: &Arc<Scenario>,
     system: &RealSystem,
     seed: u64,
     asked: Option<Promise>,
-    say: Say<'_>,
+    emit: Sink<'_>,
 ) -> Result<bool, String> {
     let scenario = &watching(scenario, asked);
     let before = explained_trial(scenario, seed);
-    let mut broken = Vec::from_iter(Promise::all().filter(|promise| {
-        before.of(*promise).state == State::Broken && asked.is_none_or(|asked| asked == *promise)
-    }));
+    let mut broken = broken_promises(&before, asked);
     broken.sort_by_key(|promise| rank(scenario, *promise));
     let Some((&promise, others)) = broken.split_first() else {
         return Ok(false);
@@ -38,17 +36,19 @@ pub fn advise(
     let mut text = Text::default();
     text.styled(TITLE, &scenario.title);
     writeln!(text, "\nseed {seed}\n");
-    text.append(report::caveat(RealSystem::caveat(scenario).as_deref()));
+    text.append(report::caveat_paragraph(
+        RealSystem::caveat(scenario).as_deref(),
+    ));
     text.styled(TITLE, promise.title());
     writeln!(
         text,
         " is broken. {}",
         before.of(promise).first.as_deref().unwrap_or_default()
     );
-    say(text)?;
+    emit(text)?;
 
     let mut search = FixSearch::new(scenario, seed, promise);
-    decide(&mut search);
+    search_until_decided(&mut search);
     let mut text = advice(&search);
     if asked.is_none()
         && let Some(pile) = Pile::of(scenario, system, seed, &before)
@@ -73,27 +73,23 @@ pub fn advise(
         text,
         "For every fix that was tried, with its figures, add --all."
     );
-    say(text).map(|()| true)
+    emit(text).map(|()| true)
 }
 
-/// What the file expects comes first, in its order. A lost write is the cause of the wrong reads that follow it, and the two widest
-/// promises break together with most others.
+/// The sort key of a broken promise. Those that the file expects come first, in its order. Then a lost write, which causes the
+/// wrong reads after it. The two strongest promises are last, because they break together with most others.
 fn rank(scenario: &Scenario, promise: Promise) -> (usize, bool, bool) {
+    let mut expected = scenario.expect.broken.iter();
+    let position = expected.position(|broken| *broken == promise);
     (
-        scenario
-            .expect
-            .broken
-            .iter()
-            .copied()
-            .position(|it| it == promise)
-            .unwrap_or(usize::MAX),
+        position.unwrap_or(usize::MAX),
         promise != Promise::NoAckedWriteLost,
         matches!(promise, Promise::Causal | Promise::Linearizable),
     )
 }
 
 /// Searches until the advice is final.
-fn decide(search: &mut FixSearch) {
+fn search_until_decided(search: &mut FixSearch) {
     let (progress, mut lookahead) = (spinner(""), Lookahead::new(Runner::default()));
     while let Some(task) = search.next_task()
         && !search.is_decided()
@@ -122,7 +118,7 @@ fn advice(search: &FixSearch) -> Text {
         ),
         Some(Finding::Holds) => {}
         Some(_) => {
-            rows.truncate(IN_FULL);
+            rows.truncate(DETAILED_MAX);
             writeln!(
                 text,
                 "No fix holds here without a drawback. These come closest:"
@@ -130,21 +126,12 @@ fn advice(search: &FixSearch) -> Text {
         }
     }
     for (index, row) in rows.iter().enumerate() {
-        text.append(entry(row, index < IN_FULL));
+        let mut details = Vec::from_iter(row.how.iter());
+        if index < DETAILED_MAX {
+            details.extend([&row.verdict, &row.breaks]);
+        }
+        details.extend([&row.price, &row.remark]);
+        write_row(&mut text, row, details);
     }
-    text
-}
-
-fn entry(row: &FixRow, is_in_full: bool) -> Text {
-    let more = [&row.verdict, &row.breaks];
-    let mut text = Text::default();
-    write_row(
-        &mut text,
-        row,
-        row.how
-            .iter()
-            .chain(more.into_iter().filter(|_| is_in_full))
-            .chain([&row.price, &row.remark]),
-    );
     text
 }

@@ -8,36 +8,36 @@ use crate::arguments::{FixesArguments, SeedChoice};
 use crate::input::no_effect;
 use crate::input::source::load;
 use crate::output::{self, Audience, Text};
-use crate::{Outcome, json, shown, warn_of};
+use crate::{Outcome, display_name, json_line, warn};
 
 /// Tries the known fixes for the promises that a run breaks. The command succeeds even if no fix helps.
 pub fn fixes(arguments: &FixesArguments, audience: Audience) -> Result<Outcome, String> {
     let source = load(&arguments.file)?;
-    let loaded = &source.scenario;
-    let scenario = source.changed(&arguments.changes, arguments.seed)?;
+    let scenario = source.with_changes(&arguments.changes, arguments.seed)?;
     let seed = arguments.seed.unwrap_or(scenario.seed);
-    source.warn(&shown(&arguments.file), &scenario, &SeedChoice::One(seed));
-    let idle = no_effect::of_changes(loaded, &arguments.changes, &[], &SeedChoice::One(seed));
-    warn_of(&shown(&arguments.file), idle);
-    let scenario = audience.scenario(scenario)?;
+    let (file, seeds) = (display_name(&arguments.file), SeedChoice::One(seed));
+    source.warn(&file, &scenario, &seeds);
+    let warnings = no_effect::warnings(&source.scenario, &arguments.changes, &[], &seeds);
+    warn(&file, warnings);
+    let scenario = audience.prepare(scenario)?;
     let system = RealSystem::of(&scenario);
     if arguments.output.format == ReportFormat::Text && !arguments.all {
         // The standard output gets each fix as soon as it holds.
-        let mut kept = Text::default();
-        let mut say = |text: Text| match arguments.output.file() {
+        let mut buffered = Text::default();
+        let mut emit = |text: Text| match arguments.output.file() {
             Some(_) => {
-                kept.append(text);
+                buffered.append(text);
                 Ok(())
             }
             None => output::print(&text, audience),
         };
-        if advise(&scenario, &system, seed, arguments.promise, &mut say)? {
-            return Ok(Outcome::fine(kept));
+        if advise(&scenario, &system, seed, arguments.promise, &mut emit)? {
+            return Ok(Outcome::ok(buffered));
         }
     }
     let fixes = Fixes::of(&scenario, &system, seed, arguments.promise);
-    Ok(Outcome::fine(match arguments.output.format {
+    Ok(Outcome::ok(match arguments.output.format {
         ReportFormat::Text => fixes.text(arguments.all),
-        ReportFormat::Json => json(&fixes).into(),
+        ReportFormat::Json => json_line(&fixes).into(),
     }))
 }

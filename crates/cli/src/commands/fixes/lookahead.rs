@@ -1,7 +1,7 @@
-//! Makes the runs of a search for fixes on all cores.
+//! Parallelises the search for fixes by running its tasks speculatively.
 //!
-//! A search gives one task at a time, and if runs are long, a task has only one. Then the other cores make the runs that
-//! the search is likely to ask for next. It gets only what it asks for, so its result is that of one core.
+//! A search hands out one task at a time, and if runs are long, a task has only one. Then the other cores compute the runs that
+//! the search is likely to ask for next. It gets only what it asks for, so its result is the same as on one core.
 
 use std::sync::Arc;
 
@@ -9,21 +9,22 @@ use replication::fixes::{FixSearch, Sample, Task, TaskResult};
 
 use crate::runner::Runner;
 
-/// The cores, and the results that they have made in advance.
+/// A thread pool, and the results that it has computed in advance.
 pub struct Lookahead {
     runner: Runner,
     /// Each of these tasks has one run.
-    made: Vec<(Task, TaskResult)>,
+    cache: Vec<(Task, TaskResult)>,
 }
 
 impl Lookahead {
     pub fn new(runner: Runner) -> Self {
-        let made = Vec::new();
-        Lookahead { runner, made }
+        let cache = Vec::new();
+        Lookahead { runner, cache }
     }
 
-    /// The same as [`Task::run`], for the task that `search` has just given.
+    /// Returns what [`Task::run`] would, for the task that `search` has just handed out.
     pub fn run(&mut self, task: &Task, search: &FixSearch) -> TaskResult {
+        // A task without seeds is a trial: one run of a fix, in detail.
         if task.seeds == 0 {
             let trials = search.untried().map(|scenario| Task {
                 scenario: Arc::clone(scenario),
@@ -35,7 +36,7 @@ impl Lookahead {
         if u64::from(task.seeds) >= threads {
             return TaskResult::Sample(self.runner.sample(&task.scenario, task.range()));
         }
-        let one = |seed| Task {
+        let single = |seed| Task {
             scenario: Arc::clone(&task.scenario),
             seed,
             seeds: 1,
@@ -43,7 +44,7 @@ impl Lookahead {
         let mut all = Sample::default();
         for seed in task.range() {
             if let TaskResult::Sample(sample) =
-                self.take(&one(seed), (seed..seed + threads).map(one))
+                self.take(&single(seed), (seed..seed + threads).map(single))
             {
                 all.append(sample);
             }
@@ -51,24 +52,25 @@ impl Lookahead {
         TaskResult::Sample(all)
     }
 
-    /// The result of `task`. If that is not made yet, all of `together` are made, and it must be among them.
-    fn take(&mut self, task: &Task, together: impl Iterator<Item = Task>) -> TaskResult {
-        if self.place_of(task).is_none() {
-            let tasks = Vec::from_iter(together.filter(|it| self.place_of(it).is_none()));
-            let make = |place: u64| &tasks[place as usize];
-            let made = self.runner.run(0..tasks.len() as u64, drop, |batches| {
-                Vec::from_iter(batches.flatten().map(make).map(|it| (it.clone(), it.run())))
+    /// Removes the result of `task` from the cache. If it is missing, all of `batch`, which must include `task`, are run first.
+    fn take(&mut self, task: &Task, batch: impl Iterator<Item = Task>) -> TaskResult {
+        if self.position(task).is_none() {
+            let tasks = Vec::from_iter(batch.filter(|task| self.position(task).is_none()));
+            // The runner distributes indices into `tasks` as if they were seeds.
+            let results = self.runner.run(0..tasks.len() as u64, drop, |batches| {
+                let assigned = batches.flatten().map(|index| &tasks[index as usize]);
+                Vec::from_iter(assigned.map(|task| (task.clone(), task.run())))
             });
-            self.made.extend(made.into_iter().flatten());
+            self.cache.extend(results.into_iter().flatten());
         }
-        let place = self.place_of(task).expect("it has just been made");
-        self.made.swap_remove(place).1
+        let index = self.position(task).expect("it has just been made");
+        self.cache.swap_remove(index).1
     }
 
-    fn place_of(&self, task: &Task) -> Option<usize> {
-        self.made.iter().position(|(made, _)| {
-            Arc::ptr_eq(&made.scenario, &task.scenario)
-                && (made.seed, made.seeds) == (task.seed, task.seeds)
+    fn position(&self, task: &Task) -> Option<usize> {
+        self.cache.iter().position(|(cached, _)| {
+            Arc::ptr_eq(&cached.scenario, &task.scenario)
+                && (cached.seed, cached.seeds) == (task.seed, task.seeds)
         })
     }
 }
@@ -90,11 +92,11 @@ mod tests {
         // The trials, and then three samples. Each of those has one seed, or more than there are cores.
         for _ in 0..1 + search.of() + 3 {
             let task = search.next_task().unwrap();
-            let before = lookahead.made.len();
+            let before = lookahead.cache.len();
             let result = lookahead.run(&task, &search);
             assert_eq!(json!(result), json!(task.run()));
             let most = &mut ahead[usize::from(task.seeds > 0)];
-            *most = lookahead.made.len().saturating_sub(before).max(*most);
+            *most = lookahead.cache.len().saturating_sub(before).max(*most);
             search.take(result);
         }
         assert_eq!(ahead, [search.of(), 4]);

@@ -1,4 +1,4 @@
-//! `replicascope fixes`: for each broken promise of a run, tries the known fixes on that run, under many seeds, and with other timings.
+//! `replicascope fixes`: for each broken promise of a run, tries the known fixes on that run, with many seeds and other timings.
 
 mod advice;
 pub mod command;
@@ -20,24 +20,24 @@ use serde_json::{Value as Json, json};
 use text::number::grouped;
 
 use crate::output::progress::spinner;
-use crate::output::report::{ByPromise, state_name, tested};
+use crate::output::report::{ByPromise, state_name, test_counts};
 use crate::output::violation::Explainer;
 use crate::output::{BAD, FAINT, GOOD, TITLE, Text, UNSURE};
-use crate::run_to_the_end;
+use crate::run_to_end;
 use crate::runner::Runner;
 
 pub use advice::advise;
 use lookahead::Lookahead;
 use outage::Outage;
 
-/// What would fix a run.
+/// The full report: every fix that was tried for a run.
 #[derive(Debug, Serialize)]
 pub struct Fixes {
     /// The scenario's title.
     pub scenario: String,
     /// The seed.
     pub seed: u64,
-    /// If its preset does not count as measured: why, and what the preset leaves out.
+    /// Why the preset does not count as measured, and what it leaves out.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub caveat: Option<String>,
     /// The promises that the real system can break in a way that the model leaves out.
@@ -46,9 +46,9 @@ pub struct Fixes {
     /// The run without any fix.
     pub before: Trial,
     /// How each of the promises below fares under other seeds without any change.
-    pub before_seeds: ByPromise<Seeds, Promise>,
+    pub before_seeds: ByPromise<Seeds>,
     /// What was tried, for each broken promise that was asked for. The advice comes first.
-    pub tried: ByPromise<Vec<FixReport>, Promise>,
+    pub tried: ByPromise<Vec<FixReport>>,
     /// Siblings that pile up. That breaks no promise, so it is left out if only one promise was asked for.
     pub siblings: Option<Pile>,
     /// Requests that fail or stall. That breaks no promise either.
@@ -59,12 +59,12 @@ pub struct Fixes {
     asked: Option<Promise>,
 }
 
-/// A pile of siblings, and its fix.
+/// Siblings (concurrent values of one key) that keep piling up, and the fix for that.
 #[derive(Debug, Serialize)]
 pub struct Pile {
     #[serde(flatten)]
     pile: SiblingPile,
-    /// What the fix is in the scenario's real system.
+    /// The fix as settings of the scenario's real system.
     in_system: Vec<InSystem>,
 }
 
@@ -75,13 +75,13 @@ pub struct FixReport {
     pub fix: Fix,
     /// What it did to this run, in words.
     pub comparison: Comparison,
-    /// This run with the fix.
+    /// The run with the fix.
     pub after: Trial,
     /// The overall result, other seeds included.
     pub finding: Finding,
-    /// The same in words.
+    /// The finding as a sentence.
     pub verdict: String,
-    /// Whether the short answer has it.
+    /// Whether the short advice lists this fix.
     pub advised: bool,
     /// If it stops all writes under some fault: "safe, but writes wait while B is down".
     pub outage: Option<String>,
@@ -93,13 +93,13 @@ pub struct FixReport {
     pub other_timing: Option<OtherTiming>,
     /// The real system of the scenario's preset, if it does not have this fix.
     pub not_in: Option<String>,
-    /// What the fix is in that system, if that is known.
+    /// The fix as settings of that system, if they are known.
     pub in_system: Vec<InSystem>,
     /// Promises that it breaks under other seeds, at least twice as often as they are broken without it.
     pub breaks: Vec<Promise>,
     /// What the fix costs, with a phrase for each difference.
     pub price: Vec<String>,
-    /// The result in the words of the page.
+    /// The result as the web app displays it.
     #[serde(skip)]
     row: FixRow,
 }
@@ -125,38 +125,33 @@ impl Fixes {
     ) -> Self {
         let scenario = &watching(scenario, asked);
         let before = explained_trial(scenario, seed);
-        let broken = Promise::all().filter(|promise| {
-            before.of(*promise).state == State::Broken
-                && asked.is_none_or(|asked| asked == *promise)
-        });
         let (mut before_seeds, mut tried) = (Vec::new(), Vec::new());
         let mut search: Option<FixSearch> = None;
         let (progress, mut lookahead, mut runs) =
             (spinner(""), Lookahead::new(Runner::default()), 0);
-        for promise in broken {
+        for promise in broken_promises(&before, asked) {
             let search = search.get_or_insert_with(|| FixSearch::new(scenario, seed, promise));
             search.turn_to(promise);
             while let Some(task) = search.next_task() {
-                let (title, settled, of) = (promise.title(), search.settled(), search.of());
+                let (title, settled, total) = (promise.title(), search.settled(), search.of());
                 let so_far = grouped(runs);
                 progress.set_message(format!(
-                    "{title}: {settled} of {of} fixes are judged, after {so_far} runs"
+                    "{title}: {settled} of {total} fixes are judged, after {so_far} runs"
                 ));
                 search.take(lookahead.run(&task, search));
                 runs += u64::from(task.seeds.max(1));
             }
             before_seeds.push((promise, search.before_seeds()));
-            tried.push((promise, found(search, scenario, &before)));
+            tried.push((promise, fix_reports(search, scenario, &before)));
+        }
+        let (mut siblings, mut outage) = (None, None);
+        if asked.is_none() {
+            siblings = Pile::of(scenario, system, seed, &before);
+            outage = Outage::of(scenario, system, seed);
         }
         Fixes {
-            siblings: asked
-                .is_none()
-                .then(|| Pile::of(scenario, system, seed, &before))
-                .flatten(),
-            outage: asked
-                .is_none()
-                .then(|| Outage::of(scenario, system, seed))
-                .flatten(),
+            siblings,
+            outage,
             scenario: scenario.title.clone(),
             caveat: RealSystem::caveat(scenario),
             beyond_the_model: beyond_the_model(scenario),
@@ -169,32 +164,38 @@ impl Fixes {
     }
 }
 
-/// The same scenario, in which the promise that was asked for is judged.
+/// The promises that a run breaks, or only the one that was asked for.
+fn broken_promises(trial: &Trial, asked: Option<Promise>) -> Vec<Promise> {
+    let candidates = Promise::all().filter(|promise| asked.is_none_or(|asked| asked == *promise));
+    Vec::from_iter(candidates.filter(|promise| trial.of(*promise).state == State::Broken))
+}
+
+/// Returns the scenario, changed if necessary so that it monitors the promise that was asked for.
 fn watching(scenario: &Arc<Scenario>, asked: Option<Promise>) -> Arc<Scenario> {
     let unwatched = asked.filter(|asked| !scenario.watches(*asked));
     let changed = unwatched.and_then(|asked| {
-        let watched = scenario.promises().filter(|it| !it.is_standard());
+        let watched = scenario.promises().filter(|promise| !promise.is_standard());
         let watched = Vec::from_iter(watched.chain([asked]));
         scenario.with("/watch", json!(watched)).ok()
     });
     changed.map_or_else(|| Arc::clone(scenario), Arc::new)
 }
 
-/// The run as it is, with the same explanations as `run` gives.
+/// The result of the unchanged run, with the same explanations as `replicascope run` gives.
 fn explained_trial(scenario: &Arc<Scenario>, seed: u64) -> Trial {
-    let run = run_to_the_end(scenario, seed);
+    let run = run_to_end(scenario, seed);
     let (mut trial, mut explainer) = (Trial::of_run(run.as_ref()), Explainer::of(run.as_ref()));
-    for (standing, promise) in trial.promises.iter_mut().zip(Promise::all()) {
-        standing.first = explainer.first(promise).map(|first| first.sentence);
+    for (verdict, promise) in trial.promises.iter_mut().zip(Promise::all()) {
+        verdict.first = explainer.first(promise).map(|first| first.sentence);
     }
     trial
 }
 
-fn found(search: &FixSearch, scenario: &Scenario, before: &Trial) -> Vec<FixReport> {
+fn fix_reports(search: &FixSearch, scenario: &Scenario, before: &Trial) -> Vec<FixReport> {
     let tried = search.tried().into_iter().zip(fix_rows(search));
     let tried = tried.map(|(tried, row)| {
         let comparison = fixes::compare(before, tried.after, search.promise());
-        let [now, then] = &tried.prices;
+        let [price_before, price_after] = &tried.prices;
         let other_timing = search.other_timing(tried.number);
         let other_timing = other_timing.zip(tried.fix.applied_to(scenario).ok());
         FixReport {
@@ -205,7 +206,7 @@ fn found(search: &FixSearch, scenario: &Scenario, before: &Trial) -> Vec<FixRepo
             }),
             not_in: search.not_in(tried.number),
             in_system: search.in_system(tried.number),
-            price: price_changes(now, then),
+            price: price_changes(price_before, price_after),
             fix: tried.fix.clone(),
             after: tried.after.clone(),
             finding: tried.finding,
@@ -223,7 +224,7 @@ fn found(search: &FixSearch, scenario: &Scenario, before: &Trial) -> Vec<FixRepo
 }
 
 impl Fixes {
-    /// The report for people. Unless it `lists_all`, it omits the cures of an outage that are not advised.
+    /// The report for people. Without `lists_all`, it omits the cures of an outage that are not advised.
     pub fn text(&self, lists_all: bool) -> Text {
         let mut text = Text::default();
         text.styled(TITLE, &self.scenario);
@@ -231,39 +232,17 @@ impl Fixes {
         if let Some(caveat) = &self.caveat {
             writeln!(text, "\n{caveat}");
         }
-        match self.asked {
-            _ if !self.tried.0.is_empty() || self.siblings.is_some() => {}
-            _ if let Some(promise) = self
-                .beyond_the_model
-                .iter()
-                .find(|it| self.asked.is_none_or(|asked| asked == **it)) =>
-            {
-                writeln!(
-                    text,
-                    "\n{} is unsure: the real system can break it, but this run does not, so no fix can be tried",
-                    promise.title()
-                )
-            }
-            None if self.outage.is_some() => writeln!(text, "\nNo standard promise is broken."),
-            None => writeln!(
-                text,
-                "\nno standard promise is broken: there is nothing to fix"
-            ),
-            Some(promise) => writeln!(
-                text,
-                "\n{} is not broken but {}: there is nothing to fix",
-                promise.title(),
-                state_name(self.before.of(promise).state)
-            ),
+        if self.tried.0.is_empty() && self.siblings.is_none() {
+            writeln!(text, "\n{}", self.why_nothing_tried());
         }
         let mut explained: Vec<(&str, &String)> = Vec::new();
         for ((promise, tried), (_, seeds)) in self.tried.0.iter().zip(&self.before_seeds.0) {
-            let standing = self.before.of(*promise);
+            let verdict = self.before.of(*promise);
             writeln!(text);
             text.styled(TITLE, promise.title());
-            let tested = tested(standing.checked.into(), standing.violations.into());
-            writeln!(text, ": {tested}");
-            if let Some(first) = &standing.first {
+            let counts = test_counts(verdict.checked.into(), verdict.violations.into());
+            writeln!(text, ": {counts}");
+            if let Some(first) = &verdict.first {
                 match explained.iter().find(|(_, other)| *other == first) {
                     Some((title, _)) => writeln!(text, "For what happened, see “{title}”."),
                     None => writeln!(text, "{first}"),
@@ -291,6 +270,23 @@ impl Fixes {
             outage.write(&mut text, lists_all);
         }
         text
+    }
+
+    fn why_nothing_tried(&self) -> String {
+        let is_asked = |promise: &&Promise| self.asked.is_none_or(|asked| asked == **promise);
+        if let Some(promise) = self.beyond_the_model.iter().find(is_asked) {
+            format!(
+                "{} is unsure: the real system can break it, but this run does not, so no fix can be tried",
+                promise.title()
+            )
+        } else if let Some(promise) = self.asked {
+            let (title, state) = (promise.title(), state_name(self.before.of(promise).state));
+            format!("{title} is not broken but {state}: there is nothing to fix")
+        } else if self.outage.is_some() {
+            "No standard promise is broken.".to_owned()
+        } else {
+            "no standard promise is broken: there is nothing to fix".to_owned()
+        }
     }
 }
 
@@ -341,7 +337,7 @@ impl FixReport {
     }
 }
 
-/// The result of a fix, its name, and a line for each detail that is not empty.
+/// Writes the finding of a fix, its name, and a line for each detail that is not empty.
 fn write_row<'a>(text: &mut Text, row: &'a FixRow, details: impl IntoIterator<Item = &'a String>) {
     let (style, word) = match row.finding {
         Finding::Holds if !row.outage.is_empty() && row.is_safe => (UNSURE, "safe"),
@@ -356,11 +352,8 @@ fn write_row<'a>(text: &mut Text, row: &'a FixRow, details: impl IntoIterator<It
     write!(text, "  ");
     text.label(style, word, 10);
     writeln!(text, "{}", row.name);
-    for detail in [&row.outage]
-        .into_iter()
-        .chain(details)
-        .filter(|detail| !detail.is_empty())
-    {
+    let details = [&row.outage].into_iter().chain(details);
+    for detail in details.filter(|detail| !detail.is_empty()) {
         writeln!(text, "            {detail}");
     }
 }

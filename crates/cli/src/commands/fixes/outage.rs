@@ -14,7 +14,7 @@ use text::time::duration;
 use crate::output::failure::FailedRequests;
 use crate::output::violation::Explainer;
 use crate::output::{FAINT, GOOD, TITLE, Text, UNSURE};
-use crate::run_to_the_end;
+use crate::run_to_end;
 
 /// Why requests fail or stall, and what was tried against that.
 #[derive(Debug, Serialize)]
@@ -27,7 +27,7 @@ pub struct Outage {
 impl Outage {
     /// `None` if no request fails or stalls.
     pub fn of(scenario: &Arc<Scenario>, system: &RealSystem, seed: u64) -> Option<Self> {
-        let run = run_to_the_end(scenario, seed);
+        let run = run_to_end(scenario, seed);
         Some(Outage {
             cures: OutageCures::of(run.as_ref(), system)?,
             failed_requests: Explainer::of(run.as_ref()).failures(),
@@ -36,11 +36,11 @@ impl Outage {
 
     /// Whether any request fails or stalls.
     pub fn occurs(scenario: &Arc<Scenario>, seed: u64) -> bool {
-        let run = run_to_the_end(scenario, seed);
+        let run = run_to_end(scenario, seed);
         !failures(scenario, run.records(), run.now()).is_empty()
     }
 
-    /// Unless it `lists_all`, it has only the advised cures.
+    /// Writes the report. Without `lists_all`, it has only the advised cures.
     pub fn write(&self, text: &mut Text, lists_all: bool) {
         writeln!(text);
         for failed in &self.failed_requests {
@@ -113,6 +113,7 @@ fn details(cure: &Cure, before: &Downtime) -> Vec<String> {
     details
 }
 
+/// How a cure changes the failures, the stalls and the time to recover.
 fn effects(cure: &Cure, before: &Downtime) -> Vec<String> {
     let after = &cure.after;
     let runs = count(after.runs.into(), "run", "runs");
@@ -133,16 +134,17 @@ fn effects(cure: &Cure, before: &Downtime) -> Vec<String> {
                 after.failed, before.failed, after.stalled
             )
         } else {
-            let [is, was] = [after, before].map(|it| duration(it.waited_us / u64::from(it.runs)));
-            format!("Requests stall for {is} in a run, instead of {was}")
+            let [new, old] =
+                [after, before].map(|total| duration(total.waited_us / u64::from(total.runs)));
+            format!("Requests stall for {new} in a run, instead of {old}")
         });
     }
-    if let Some(recovery_us) = after.recovery_us.filter(|_| after.recovers_sooner(before)) {
-        let (is, was) = (
-            duration(recovery_us),
-            before.recovery_us.map_or("never".to_owned(), duration),
-        );
-        effects.push(format!("Requests still fail, but a client that keeps trying succeeds after {is}, instead of {was}"));
+    if let Some(recovery_us) = after.recovery_us
+        && after.recovers_sooner(before)
+    {
+        let new = duration(recovery_us);
+        let old = before.recovery_us.map_or("never".to_owned(), duration);
+        effects.push(format!("Requests still fail, but a client that keeps trying succeeds after {new}, instead of {old}"));
     }
     effects
 }

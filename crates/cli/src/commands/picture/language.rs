@@ -1,4 +1,4 @@
-//! The language of a picture's words.
+//! Chooses the language of a picture's texts.
 
 use std::fs::File;
 use std::io::Read;
@@ -10,16 +10,16 @@ use text::catalogue::{BYTES_MAX, Catalogue};
 use text::language::ENGLISH;
 
 use crate::commands::catalogue::SHIPPED;
-use crate::shown;
+use crate::display_name;
 
-/// From now on, pictures are in the language that `--lang` asks for. Without it they are in the story's, if the command has that.
-pub fn choose(asked: Option<&Path>, story: &Scenario) -> Result<(), String> {
-    let tag = asked.map_or(story_language::of_story(story), Path::to_str);
-    let catalogue = match (tag.and_then(shipped), asked) {
+/// Sets the language to that of `--lang`. Without it, that is the story's language if its catalogue is built in.
+pub fn choose(requested: Option<&Path>, story: &Scenario) -> Result<(), String> {
+    let tag = requested.map_or(story_language::of_story(story), Path::to_str);
+    let catalogue = match (tag.and_then(shipped), requested) {
         (Some((ENGLISH, _)), _) => return Ok(()),
         (Some((_, text)), _) => Catalogue::read(text.as_bytes())?,
         (None, Some(path)) => {
-            read(path).map_err(|why| format!("--lang {}: {why}", shown(path.as_os_str())))?
+            read(path).map_err(|why| format!("--lang {}: {why}", display_name(path.as_os_str())))?
         }
         (None, None) => return Ok(()),
     };
@@ -31,9 +31,8 @@ pub fn choose(asked: Option<&Path>, story: &Scenario) -> Result<(), String> {
 /// The tag and the text of the built-in catalogue for a language.
 pub fn shipped(tag: &str) -> Option<(&'static str, &'static str)> {
     let name = text::language::catalogues_for(tag).ok()?.pop()?;
-    SHIPPED
-        .into_iter()
-        .find(|(each, _)| each.eq_ignore_ascii_case(name))
+    let mut catalogues = SHIPPED.into_iter();
+    catalogues.find(|(known, _)| known.eq_ignore_ascii_case(name))
 }
 
 fn read(path: &Path) -> Result<Catalogue, String> {

@@ -1,4 +1,5 @@
-//! `picture`: a run as SVG, PNG, PDF or GIF.
+//! `replicascope picture`: draws a run as SVG, PNG, PDF or GIF, showing the stage (replicas and clients) or the space-time diagram.
+//! [`model`] opens the run, [`moments`] chooses the times to draw, and this file renders and writes the frames.
 
 mod language;
 mod model;
@@ -15,13 +16,13 @@ use crate::arguments::formats::PictureFormat;
 use crate::arguments::picture::{PictureArguments, Theme};
 use crate::output::files;
 use crate::output::progress::Progress;
-use crate::{Outcome, shown};
-use model::Model;
+use crate::{Outcome, display_name};
+use model::PictureSource;
 
-/// How many pixels a PNG has at most, and each frame of a GIF.
+/// The most pixels of a PNG, and of each frame of a GIF.
 const PNG_PIXELS_MAX: u32 = 40_000_000;
 const GIF_PIXELS_MAX: u32 = 4_000_000;
-/// How many characters a complaint about the fonts names.
+/// The most characters that a warning about missing fonts lists.
 const MISSING_MAX: usize = 8;
 
 /// Writes the pictures, and prints their names.
@@ -29,21 +30,21 @@ pub fn picture(arguments: &PictureArguments) -> Result<Outcome, String> {
     let catalogue = arguments.lang.as_deref().unwrap_or(Path::new(""));
     let inputs = [&*arguments.file, catalogue.as_os_str()];
     files::check_output(arguments.path(), &inputs)?;
-    let Model {
+    let PictureSource {
         mut still,
         moments,
         surround,
         is_diagram,
         theme,
         promise,
-    } = Model::open(arguments)?;
+    } = PictureSource::open(arguments)?;
     let plan = moments.plan(&mut still, arguments)?;
     still.seek(plan.shots[0].at);
-    let look = PictureStyle {
+    let style = PictureStyle {
         subject: if is_diagram {
             Subject::Diagram(DiagramView {
                 is_true_time: arguments.true_time,
-                ..still.diagram_view(plan.span)
+                ..still.diagram_view(plan.window)
             })
         } else {
             Subject::Stage
@@ -53,53 +54,52 @@ pub fn picture(arguments: &PictureArguments) -> Result<Outcome, String> {
         hides_verdicts: arguments.exam,
         promise,
     };
-    let mut frames = Frames::surrounded(still, &plan.shots, look, surround);
+    let mut frames = Frames::surrounded(still, &plan.shots, style, surround);
     check_size(arguments, frames.size())?;
 
     let theme = match theme {
         None | Some(Theme::Light) => renderer::Theme::Light,
         Some(Theme::Dark) => renderer::Theme::Dark,
     };
-    let mut painter = Renderer::new(theme, arguments.scale());
-    let painted = paint(&mut painter, &mut frames, &plan.shots, arguments)?;
-    for (path, _) in &painted {
+    let mut renderer = Renderer::new(theme, arguments.scale());
+    let rendered = render(&mut renderer, &mut frames, &plan.shots, arguments)?;
+    for (path, _) in &rendered {
         files::check_output(path, &inputs)?;
     }
-    files::write(&painted)?;
-    let names = painted
-        .iter()
-        .map(|(path, _)| shown(path.as_os_str()) + "\n");
+    files::write(&rendered)?;
+    let names = (rendered.iter()).map(|(path, _)| display_name(path.as_os_str()) + "\n");
+    let warnings = [
+        plan.warning,
+        font_warning(&renderer),
+        stale_files_warning(arguments, rendered.len()),
+    ];
     Ok(Outcome {
-        complaints: plan
-            .complaint
-            .into_iter()
-            .chain(missing(&painter))
-            .chain(left_over(arguments, painted.len()))
-            .collect(),
-        ..Outcome::fine(names.collect::<String>())
+        warnings: warnings.into_iter().flatten().collect(),
+        ..Outcome::ok(names.collect::<String>())
     })
 }
 
 fn check_size(arguments: &PictureArguments, (width, height): (u32, u32)) -> Result<(), String> {
-    let (kind, most) = match arguments.output.format {
+    let (kind, pixels_max) = match arguments.output.format {
         PictureFormat::Png => ("PNG", PNG_PIXELS_MAX),
         PictureFormat::Gif => ("GIF", GIF_PIXELS_MAX),
         PictureFormat::Svg | PictureFormat::Pdf => return Ok(()),
     };
-    let [width, height] = [width, height].map(|it| (it as f32 * arguments.scale()).round() as u32);
-    if width.saturating_mul(height) <= most {
+    let [width, height] =
+        [width, height].map(|side| (side as f32 * arguments.scale()).round() as u32);
+    if width.saturating_mul(height) <= pixels_max {
         Ok(())
     } else {
         Err(format!(
             "a {kind} of {width}x{height} pixels is not allowed: at most {} million. Choose a smaller --size or --scale",
-            most / 1_000_000
+            pixels_max / 1_000_000
         ))
     }
 }
 
-/// The files, with their contents.
-fn paint(
-    painter: &mut Renderer,
+/// Renders the frames. Returns the path and the content of each file.
+fn render(
+    renderer: &mut Renderer,
     frames: &mut Frames,
     shots: &[Shot],
     arguments: &PictureArguments,
@@ -108,11 +108,11 @@ fn paint(
     let mut progress = (shots.len() > 1).then(|| Progress::new(shots.len() as u64, "frames"));
     let mut draw = |index: usize| {
         if let Some(progress) = &mut progress {
-            progress.reach(index as u64);
+            progress.set_position(index as u64);
         }
         frames.svg(shots[index].at)
     };
-    let one = match arguments.output.format {
+    let encode = match arguments.output.format {
         PictureFormat::Svg => Renderer::svg,
         PictureFormat::Png => Renderer::png,
         PictureFormat::Pdf => Renderer::pdf,
@@ -122,40 +122,40 @@ fn paint(
                 is_needed: shot.is_step,
             });
             let timings: Vec<FrameTiming> = timings.collect();
-            let gif = painter.gif(&timings, &mut draw)?;
+            let gif = renderer.gif(&timings, &mut draw)?;
             return Ok(vec![(path.to_owned(), gif)]);
         }
     };
-    let each = (0..shots.len()).map(|index| {
+    let files = (0..shots.len()).map(|index| {
         let path = if arguments.steps {
             numbered(path, index + 1)
         } else {
             path.to_owned()
         };
-        Ok((path, one(painter, &draw(index))?))
+        Ok((path, encode(renderer, &draw(index))?))
     });
-    each.collect()
+    files.collect()
 }
 
-/// `a.png` as `a-01.png`.
+/// Turns `a.png` into `a-01.png`.
 fn numbered(path: &Path, number: usize) -> PathBuf {
     let mut name = path.file_stem().unwrap_or_default().to_owned();
     name.push(format!("-{number:02}"));
-    if let Some(ending) = path.extension() {
+    if let Some(extension) = path.extension() {
         name.push(".");
-        name.push(ending);
+        name.push(extension);
     }
     path.with_file_name(name)
 }
 
-/// A complaint if older files look like further steps. They are not deleted, because they may be the user's own.
-fn left_over(arguments: &PictureArguments, steps: usize) -> Option<String> {
+/// A warning if older files look like further steps. They are not deleted, because they may be the user's own.
+fn stale_files_warning(arguments: &PictureArguments, steps: usize) -> Option<String> {
     if !arguments.steps || arguments.output.format == PictureFormat::Gif {
         return None;
     }
     let later = (steps + 1..=STEPS_MAX).map(|number| numbered(arguments.path(), number));
     let later = later.filter(|path| path.exists());
-    let names = Vec::from_iter(later.map(|path| shown(path.as_os_str())));
+    let names = Vec::from_iter(later.map(|path| display_name(path.as_os_str())));
     (!names.is_empty()).then(|| {
         format!(
             "the last step is number {steps}, but older files have later numbers. If they are from another run, delete them: {}",
@@ -164,9 +164,9 @@ fn left_over(arguments: &PictureArguments, steps: usize) -> Option<String> {
     })
 }
 
-fn missing(painter: &Renderer) -> Option<String> {
-    let named = |it: char| format!("{it} (U+{:04X})", u32::from(it));
-    let mut all: Vec<String> = painter.missing().map(named).collect();
+fn font_warning(renderer: &Renderer) -> Option<String> {
+    let describe = |c: char| format!("{c} (U+{:04X})", u32::from(c));
+    let mut all: Vec<String> = renderer.missing().map(describe).collect();
     if all.len() > MISSING_MAX {
         let more = all.len() - (MISSING_MAX - 1);
         all.splice(MISSING_MAX - 1.., [format!("{more} more characters")]);

@@ -1,4 +1,4 @@
-//! The run that is drawn: a story, or a round of the playground.
+//! Opens the run that `picture` draws: a story from a file, or a round (one run) of the playground from a URL.
 
 use std::path::Path;
 
@@ -20,12 +20,14 @@ use crate::arguments::picture::{PictureArguments, Theme};
 use crate::input::source::load;
 use crate::input::url::PlaygroundUrl;
 use crate::input::{no_effect, stories};
-use crate::{changed, shown, warn_of};
+use crate::{apply_changes, display_name, warn};
 
 /// A run, and what its file or its URL says about its picture.
-pub struct Model {
+pub struct PictureSource {
+    /// The run, ready to be drawn at any time.
     pub still: Still,
     pub moments: Moments,
+    /// What the playground draws around the run, such as its settings.
     pub surround: Option<Box<dyn Surround>>,
     /// The promise that a picture of live traffic explains.
     pub promise: Option<Promise>,
@@ -33,39 +35,42 @@ pub struct Model {
     pub theme: Option<Theme>,
 }
 
-impl Model {
-    /// Opens the run, and chooses the language. Options come before what a URL says.
+impl PictureSource {
+    /// Opens the run, and chooses the language. Options take precedence over a URL.
     pub fn open(arguments: &PictureArguments) -> Result<Self, String> {
         match PlaygroundUrl::read(&arguments.file)? {
-            Some(url) => Model::of_round(&url, arguments),
-            None => Model::of_story(arguments),
+            Some(url) => PictureSource::from_url(&url, arguments),
+            None => PictureSource::from_story(arguments),
         }
     }
 
-    fn of_story(arguments: &PictureArguments) -> Result<Self, String> {
+    fn from_story(arguments: &PictureArguments) -> Result<Self, String> {
         let source = load(&arguments.file)?;
         let story = &source.scenario;
         let seed = arguments.seed.map(|seed| ("/seed".to_owned(), json!(seed)));
         let changes: Vec<_> = arguments.changes.iter().cloned().chain(seed).collect();
-        let scenario = changed(story, &changes)?;
+        let scenario = apply_changes(story, &changes)?;
         language::choose(arguments.lang.as_deref(), &scenario)?;
         let seeds = SeedChoice::One(scenario.seed);
-        let idle = no_effect::of_changes(story, &arguments.changes, &[], &seeds);
-        source.warn(&shown(&arguments.file), &scenario, &seeds);
-        warn_of(&shown(&arguments.file), idle);
+        let warnings = no_effect::warnings(story, &arguments.changes, &[], &seeds);
+        source.warn(&display_name(&arguments.file), &scenario, &seeds);
+        warn(&display_name(&arguments.file), warnings);
 
         let is_changed = differs(story, &scenario);
         let is_same_run = !is_changed && story.seed == scenario.seed;
-        let key = stories::key_moment(&arguments.file)
-            .or(source.still())
-            .filter(|_| is_same_run);
+        // The moment that the story names applies only to its own run.
+        let key_time = if is_same_run {
+            stories::key_moment(&arguments.file).or(source.picture_time())
+        } else {
+            None
+        };
         let mut still = if is_changed {
-            retold(scenario, story)?
+            renarrate(scenario, story)?
         } else {
             Still::of(scenario, None)
         };
-        Ok(Model {
-            moments: Moments::of(&mut still, story, key),
+        Ok(PictureSource {
+            moments: Moments::of(&mut still, story, key_time),
             still,
             surround: None,
             promise: None,
@@ -74,15 +79,20 @@ impl Model {
         })
     }
 
-    fn of_round(url: &PlaygroundUrl, arguments: &PictureArguments) -> Result<Self, String> {
+    fn from_url(url: &PlaygroundUrl, arguments: &PictureArguments) -> Result<Self, String> {
         PlaygroundUrl::reject_overrides(&arguments.changes, arguments.seed)?;
         let address = &url.address;
-        let lacks_view = address.picture == RunPicture::AllModes || address.panel.is_some();
-        let lacking = lacks_view.then(|| {
+        let has_unsupported_view =
+            address.picture == RunPicture::AllModes || address.panel.is_some();
+        let view_warning = has_unsupported_view.then(|| {
             "show=modes and panel are not drawn: a picture has the stage or the diagram".to_owned()
         });
-        let mut warnings = Vec::from_iter(url.warnings().into_iter().chain(lacking));
-        let mut tag = (address.language.as_deref()).filter(|_| arguments.lang.is_none());
+        let mut warnings = Vec::from_iter(url.warnings().into_iter().chain(view_warning));
+        let mut tag = if arguments.lang.is_none() {
+            address.language.as_deref()
+        } else {
+            None
+        };
         if let Some(unknown) = tag.take_if(|tag| language::shipped(tag).is_none()) {
             let allowed =
                 "not used; allowed are en, es, zh, or --lang with the file of a catalogue";
@@ -90,20 +100,20 @@ impl Model {
         }
         let lang = arguments.lang.as_deref().or(tag.map(Path::new));
         language::choose(lang, &url.opened.scenario)?;
-        warn_of(&shown(&arguments.file), warnings);
+        warn(&display_name(&arguments.file), warnings);
 
         let mut state = url.state();
-        if let Some(LinkedMoment::Time(at)) = url.opened.at {
-            // As in the page, a link to the moment of a violation is about that one's promise.
-            state.run.seek(at);
-            state = state.after(Intent::Highlight(state.linked_violation()));
-        }
-        let mut still = state.run.with(Still::again);
-        let key = state.run.with(|run, _| key_moment(run, &state.selection));
         let linked = match url.opened.at {
             Some(LinkedMoment::Time(at)) => Some(at),
             _ => None,
         };
+        if let Some(at) = linked {
+            // As in the web app, a link to the time of a violation selects that violation's promise.
+            state.run.seek(at);
+            state = state.after(Intent::Highlight(state.linked_violation()));
+        }
+        let mut still = state.run.with(Still::again);
+        let key_time = state.run.with(|run, _| key_moment(run, &state.selection));
         let surround = state.playground().map(|playground| -> Box<dyn Surround> {
             Box::new(RoundSurround::of(
                 playground,
@@ -112,8 +122,8 @@ impl Model {
                 &state.rates,
             ))
         });
-        Ok(Model {
-            moments: Moments::of_round(&mut still, key, linked),
+        Ok(PictureSource {
+            moments: Moments::of_round(&mut still, key_time, linked),
             still,
             surround,
             promise: Some(state.selection.chosen()),
@@ -126,23 +136,23 @@ impl Model {
     }
 }
 
-/// A story after a change. Its words describe another run, so it gets new ones, as on the page. Words from `--set` stay.
-fn retold(scenario: Scenario, story: &Scenario) -> Result<Still, String> {
-    let told = [
+/// Opens a changed story. Its narration describes another run, so it is generated anew, as in the web app. Texts from `--set` stay.
+fn renarrate(scenario: Scenario, story: &Scenario) -> Result<Still, String> {
+    let text_fields = [
         ("story", json!("")),
         ("narration", json!([])),
         ("expect", json!({})),
     ];
-    let untold: Vec<_> = (told.into_iter())
+    let resets: Vec<_> = (text_fields.into_iter())
         .filter(|(field, _)| scenario.document.get(field) == story.document.get(field))
-        .map(|(field, nothing)| (format!("/{field}"), nothing))
+        .map(|(field, empty)| (format!("/{field}"), empty))
         .collect();
-    let mut scenario = changed(&scenario, &untold)?;
+    let mut scenario = apply_changes(&scenario, &resets)?;
     if scenario.step_lines() == story.step_lines() {
         scenario.remove_step_lines();
     }
-    let has_lost_its_lines = !scenario.is_narrated() && story.is_narrated();
-    let is_comparable = has_lost_its_lines && scenario.clients == story.clients;
+    let has_lost_narration = !scenario.is_narrated() && story.is_narrated();
+    let is_comparable = has_lost_narration && scenario.clients == story.clients;
     let mut still = Still::of(scenario, None);
     if is_comparable {
         still.tell_like(&Still::of(story.clone(), None));

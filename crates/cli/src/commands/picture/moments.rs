@@ -1,4 +1,4 @@
-//! Which moments of a run the options ask for.
+//! Turns `--at`, `--from`, `--to` and `--steps` into the shots to draw: one for a still picture, several for steps or a GIF.
 
 use std::sync::Arc;
 
@@ -14,58 +14,58 @@ use text::number::decimal;
 use crate::arguments::formats::PictureFormat;
 use crate::arguments::picture::{MomentChoice, PictureArguments};
 
-/// The moments of a run that have names.
+/// The times that options can refer to by name, and the defaults.
 pub struct Moments {
-    broken: Option<SimTime>,
-    key: SimTime,
-    /// The one to draw if no option chooses another: that of a URL, or else the key moment.
+    /// `broken`: when the story's promise is violated, if it is.
+    violation: Option<SimTime>,
+    /// `key`: the moment that best represents the run.
+    highlight: SimTime,
+    /// The time to draw without `--at`: that of a URL, or else `highlight`.
     default: SimTime,
     end: SimTime,
-    /// In the playground: the span of a GIF or of the steps, if no option chooses another.
-    round_span: Option<Window>,
+    /// For a round (one run) of the playground: the window of a GIF or of the steps, without `--from` and `--to`.
+    round_window: Option<Window>,
 }
 
 /// What to draw.
 pub struct PicturePlan {
     pub shots: Vec<Shot>,
-    /// The span that they are from, unless it is about one moment.
-    pub span: Option<Window>,
-    /// What had to be left out.
-    pub complaint: Option<String>,
+    /// The time window that the shots cover. `None` for a picture of a single moment.
+    pub window: Option<Window>,
+    /// A warning if a part of the run had to be left out.
+    pub warning: Option<String>,
 }
 
 impl Moments {
-    /// It leaves the cursor at the end. `key` is the story's key moment, if it names one.
-    pub fn of(still: &mut Still, story: &Scenario, key: Option<SimTime>) -> Moments {
+    /// Plays the run to its end, and finds its moments. `highlight` is the one that the story names, if any.
+    pub fn of(still: &mut Still, story: &Scenario, highlight: Option<SimTime>) -> Moments {
         still.seek(SimTime(u64::MAX));
-        let (broken, end) = (still.broken_at(story), still.run().now());
-        let key = key.or(broken).unwrap_or_else(|| still.key_moment());
+        let (violation, end) = (still.broken_at(story), still.run().now());
+        let highlight = (highlight.or(violation)).unwrap_or_else(|| still.key_moment());
         Moments {
-            broken,
-            key,
-            default: key,
+            violation,
+            highlight,
+            default: highlight,
             end,
-            round_span: None,
+            round_window: None,
         }
     }
 
-    /// The same for a round of the playground. `linked` is the time in its URL, where a loop of live traffic begins.
-    pub fn of_round(still: &mut Still, key: SimTime, linked: Option<SimTime>) -> Moments {
+    /// The moments of a round of the playground. `linked` is the time in its URL, where a loop of live traffic begins.
+    pub fn of_round(still: &mut Still, highlight: SimTime, linked: Option<SimTime>) -> Moments {
         let round = Arc::clone(still.run().scenario());
-        let moments = Moments::of(still, &round, None);
-        let round_span = match (Activity::of(&round), linked) {
+        let Moments { violation, end, .. } = Moments::of(still, &round, None);
+        let round_window = match (Activity::of(&round), linked) {
             (Some(Activity::Live), Some(at)) => loop_near(still.run(), at),
             _ => moving_span(still.run(), None, None),
         };
         Moments {
-            // A violation of the warm-up is never played.
-            broken: moments
-                .broken
-                .map(|at| if at < start_of(&round) { key } else { at }),
-            key: key.min(moments.end),
-            default: linked.unwrap_or(key).min(moments.end),
-            round_span: Some(round_span),
-            ..moments
+            // A violation during the warm-up is never played.
+            violation: violation.map(|at| if at < start_of(&round) { highlight } else { at }),
+            highlight: highlight.min(end),
+            default: linked.unwrap_or(highlight).min(end),
+            end,
+            round_window: Some(round_window),
         }
     }
 
@@ -74,82 +74,84 @@ impl Moments {
         still: &mut Still,
         arguments: &PictureArguments,
     ) -> Result<PicturePlan, String> {
-        let at = self.find("--at", arguments.at)?;
-        let (mut from, mut to) = (
-            self.find("--from", arguments.from)?,
-            self.find("--to", arguments.to)?,
-        );
-        if let Some(mut span) = self.round_span {
-            if arguments.has_span() {
-                span = moving_span(still.run(), from, to);
+        let at = self.resolve("--at", arguments.at)?;
+        let mut from = self.resolve("--from", arguments.from)?;
+        let mut to = self.resolve("--to", arguments.to)?;
+        let has_bounds = arguments.has_span();
+        // A round of the playground has its own defaults for the bounds that are not given.
+        if let Some(mut defaults) = self.round_window {
+            if has_bounds {
+                defaults = moving_span(still.run(), from, to);
             }
-            (from, to) = (
-                from.or(Some(SimTime(span.from_us))),
-                to.or(Some(SimTime(span.to_us))),
-            );
+            from = from.or(Some(SimTime(defaults.from_us)));
+            to = to.or(Some(SimTime(defaults.to_us)));
         }
         let (first, last) = (from.unwrap_or_default(), to.unwrap_or(self.end));
-        if arguments.has_span() && first >= last {
+        if has_bounds && first >= last {
             return Err(format!(
                 "the span from {} to {} is not allowed: --from has to be before --to, and before the end of the run",
                 ms(first.0),
                 ms(last.0)
             ));
         }
-        let has_words = !arguments.no_words && !arguments.exam;
-        let mut span = Window::new(first.0, last.0);
-        let mut complaint = None;
-        let is_moving = arguments.output.format == PictureFormat::Gif && at.is_none();
+        let has_captions = !arguments.no_words && !arguments.exam;
+        let is_animated = arguments.output.format == PictureFormat::Gif && at.is_none();
+        let (mut window, mut warning) = (Window::new(first.0, last.0), None);
         let shots = if arguments.steps {
-            let steps = steps(still, span);
-            if steps.len() > STEPS_MAX {
+            let times = steps(still, window);
+            if times.len() > STEPS_MAX {
                 return Err(format!(
                     "--steps: {} steps are not allowed: at most {STEPS_MAX}. Choose a part of the run with --from and --to",
-                    steps.len()
+                    times.len()
                 ));
             }
-            let shots = steps.into_iter().map(|at| rest(still, at, has_words));
-            shots.collect()
-        } else if is_moving {
-            let longest = longest_span(still, from, to, self.default);
-            if longest != span {
-                let (begin, end) = (ms(longest.from_us), ms(longest.to_us));
+            // `rest` makes a shot that holds still at one time.
+            Vec::from_iter(times.into_iter().map(|at| rest(still, at, has_captions)))
+        } else if is_animated {
+            // A GIF has a maximum length. Unless both bounds are fixed, the window is shortened to fit.
+            let fitting = longest_span(still, from, to, self.default);
+            if fitting != window {
+                let (begin, end) = (ms(fitting.from_us), ms(fitting.to_us));
                 if from.is_some() && to.is_some() {
                     return Err(format!(
                         "--to: {} is not allowed: a GIF of this run that begins at {begin} has to end by {end}",
                         ms(last.0)
                     ));
                 }
-                complaint = Some(format!(
+                warning = Some(format!(
                     "the run is too long for one GIF, so this one shows {begin} to {end}. --from and --to choose another part"
                 ));
             }
-            span = longest;
-            motion(still, span, has_words)
+            window = fitting;
+            motion(still, window, has_captions)
         } else {
-            // A diagram shows the story's violation, which is not always its key moment.
-            let key = self
-                .broken
-                .filter(|_| arguments.diagram && self.round_span.is_none())
-                .unwrap_or(self.default);
-            let at = at.unwrap_or(if arguments.has_span() { last } else { key });
-            vec![rest(still, at, has_words)]
+            let default = match self.violation {
+                _ if has_bounds => last,
+                // A diagram shows the story's violation, which is not always its highlight.
+                Some(violation) if arguments.diagram && self.round_window.is_none() => violation,
+                _ => self.default,
+            };
+            vec![rest(still, at.unwrap_or(default), has_captions)]
         };
-        let has_span = arguments.steps || is_moving || arguments.has_span();
-        let span = has_span.then_some(span);
+        let window = (arguments.steps || is_animated || has_bounds).then_some(window);
         Ok(PicturePlan {
             shots,
-            span,
-            complaint,
+            window,
+            warning,
         })
     }
 
-    fn find(&self, option: &str, moment: Option<MomentChoice>) -> Result<Option<SimTime>, String> {
+    /// Converts the value of an option to a time. The error names the `option`.
+    fn resolve(
+        &self,
+        option: &str,
+        moment: Option<MomentChoice>,
+    ) -> Result<Option<SimTime>, String> {
         match moment {
             None => Ok(None),
-            Some(MomentChoice::Key) => Ok(Some(self.key)),
+            Some(MomentChoice::Key) => Ok(Some(self.highlight)),
             Some(MomentChoice::End) => Ok(Some(self.end)),
-            Some(MomentChoice::Broken) if self.broken.is_some() => Ok(self.broken),
+            Some(MomentChoice::Broken) if self.violation.is_some() => Ok(self.violation),
             Some(MomentChoice::Broken) => Err(format!(
                 "{option}: \"broken\" is not allowed: this run breaks no promise that it is about. Give a time, key or end"
             )),
@@ -163,7 +165,7 @@ impl Moments {
     }
 }
 
-/// A moment, as exactly as the options take it.
+/// Formats a time in milliseconds, without rounding.
 fn ms(us: u64) -> String {
     format!("{} ms", decimal(us, 1000))
 }

@@ -1,8 +1,9 @@
-//! `replicascope run`: a scenario under one seed, or under many.
+//! `replicascope run`: runs a scenario with one seed, or with many, and reports which promises it keeps.
 
 mod seeds;
 
 use exports::Format;
+use replication::promise::single_runs_only;
 use replication::run::Run;
 
 use crate::arguments::formats::RunFormat;
@@ -10,54 +11,51 @@ use crate::arguments::{RunArguments, SeedChoice};
 use crate::input::no_effect;
 use crate::input::source::load;
 use crate::output::Audience;
-use crate::output::report::{RunReport, unmet};
+use crate::output::report::{RunReport, unmet_expectations};
 use crate::runner::Runner;
-use crate::{Outcome, UNMET, json, run_to_the_end, shown, warn_of};
+use crate::{EXIT_UNMET, Outcome, display_name, json_line, run_to_end, warn};
 use seeds::ManySeeds;
 
-/// Runs a scenario. What it expects counts only under its own seed, and without changes.
+/// Runs a scenario. Its `expect` is checked only with its own seed, and without changes.
 pub fn run(arguments: &RunArguments, audience: Audience) -> Result<Outcome, String> {
     let file = &arguments.file;
     let (changes, seeds) = (&arguments.changes, &arguments.seeds());
-    let own_seed = match seeds {
+    let seed_override = match seeds {
         SeedChoice::One(seed) => Some(*seed),
         _ => None,
     };
     let source = load(file)?;
-    let scenario = source.changed(changes, own_seed)?;
-    source.warn(&shown(file), &scenario, seeds);
-    warn_of(
-        &shown(file),
-        no_effect::of_changes(&source.scenario, changes, &[], seeds),
+    let scenario = source.with_changes(changes, seed_override)?;
+    source.warn(&display_name(file), &scenario, seeds);
+    warn(
+        &display_name(file),
+        no_effect::warnings(&source.scenario, changes, &[], seeds),
     );
-    let scenario = audience.scenario(scenario)?;
+    let scenario = audience.prepare(scenario)?;
     let seed = match seeds {
         SeedChoice::Each(seeds) => {
-            warn_of(
-                &shown(file),
-                replication::promise::single_runs_only(&scenario),
-            );
+            warn(&display_name(file), single_runs_only(&scenario));
             let runner = Runner::interruptible();
             let text = match ManySeeds::of(&runner, &scenario, seeds.clone()) {
-                Some(survey) if arguments.output.format == RunFormat::Json => json(&survey),
-                Some(survey) => survey.to_string(),
+                Some(totals) if arguments.output.format == RunFormat::Json => json_line(&totals),
+                Some(totals) => totals.to_string(),
                 None => String::new(),
             };
-            return Ok(runner.finish(Outcome::fine(text)));
+            return Ok(runner.finish(Outcome::ok(text)));
         }
         SeedChoice::One(seed) => *seed,
         SeedChoice::Own => scenario.seed,
     };
-    let run = run_to_the_end(&scenario, seed);
+    let run = run_to_end(&scenario, seed);
     if let RunFormat::Export(format) = arguments.output.format {
-        return Ok(exported(run.as_ref(), format));
+        return Ok(export_run(run.as_ref(), format));
     }
     if arguments.log {
-        return Ok(logged(run.as_ref()));
+        return Ok(log_run(run.as_ref()));
     }
     let report = RunReport::of(run.as_ref());
-    let mut outcome = Outcome::fine(if arguments.output.format == RunFormat::Json {
-        json(&report).into()
+    let mut outcome = Outcome::ok(if arguments.output.format == RunFormat::Json {
+        json_line(&report).into()
     } else {
         let mut text = report.text();
         if let Some(summary) = source.summary() {
@@ -66,35 +64,35 @@ pub fn run(arguments: &RunArguments, audience: Audience) -> Result<Outcome, Stri
         text
     });
     if *seeds == SeedChoice::Own && arguments.changes.is_empty() {
-        let mut unmet = unmet(run.as_ref());
+        let mut unmet = unmet_expectations(run.as_ref());
         unmet.extend(source.false_event());
-        outcome.exit = if unmet.is_empty() { 0 } else { UNMET };
-        outcome.complaints = unmet
+        outcome.exit_code = if unmet.is_empty() { 0 } else { EXIT_UNMET };
+        outcome.warnings = unmet
             .into_iter()
-            .map(|unmet| format!("{}: {unmet}", shown(file)))
+            .map(|unmet| format!("{}: {unmet}", display_name(file)))
             .collect();
     }
     Ok(outcome)
 }
 
-/// The run in a format for other programs, with complaints about what the format leaves out.
-fn exported(run: &dyn Run, format: Format) -> Outcome {
+/// The run in a format for other programs, with warnings about what the format leaves out.
+fn export_run(run: &dyn Run, format: Format) -> Outcome {
     let export = exports::export(run, format);
     Outcome {
-        complaints: export.gaps(&run.scenario().names),
-        ..Outcome::fine(export.text)
+        warnings: export.gaps(&run.scenario().names),
+        ..Outcome::ok(export.text)
     }
 }
 
-/// The events of the run, for people, with a complaint if some did not fit.
-fn logged(run: &dyn Run) -> Outcome {
+/// The events of the run, for people, with a warning if some did not fit.
+fn log_run(run: &dyn Run) -> Outcome {
     let log = exports::log(run);
-    let complaint = (log.left_out > 0).then(|| {
+    let warning = (log.left_out > 0).then(|| {
         let (lines, left_out) = (exports::LINES, log.left_out);
         format!("the log ends after {lines} lines: {left_out} more events are left out")
     });
     Outcome {
-        complaints: complaint.into_iter().collect(),
-        ..Outcome::fine(log.text)
+        warnings: warning.into_iter().collect(),
+        ..Outcome::ok(log.text)
     }
 }

@@ -1,4 +1,5 @@
-//! One scenario under many seeds: how often each promise was kept.
+//! `replicascope run --seeds`: runs one scenario with many seeds, and counts how often each promise was kept.
+//! The structs here are the JSON output, and `Display` gives the text.
 
 use std::fmt;
 use std::ops::Range;
@@ -15,8 +16,8 @@ use replication::warning::beyond_the_model;
 use serde::Serialize;
 
 use crate::output::progress::Progress;
-use crate::output::report::{ByPromise, NOT_MODELLED, limit, state_name};
-use crate::run_to_the_end;
+use crate::output::report::{ByPromise, NOT_MODELLED, limit_name, state_name};
+use crate::run_to_end;
 use crate::runner::Runner;
 
 /// The results of many runs, each with another seed.
@@ -27,10 +28,9 @@ pub struct ManySeeds {
     /// The promises that the real system can break in a way that the model leaves out.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub beyond_the_model: Vec<Promise>,
-    /// If its preset does not count as measured: why, and what the preset leaves out.
+    /// Why the preset does not count as measured, and what it leaves out.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub caveat: Option<String>,
-    /// Which seeds.
     pub seeds: SeedRange,
     /// How the runs ended.
     pub ended: EndCounts,
@@ -40,14 +40,11 @@ pub struct ManySeeds {
     pub metrics: MetricTotals,
 }
 
-/// Which seeds. The first is included, `to` is not.
+/// The seeds `from..to`, of which `count` were run.
 #[derive(Debug, PartialEq, Serialize)]
 pub struct SeedRange {
-    /// The first.
     pub from: u64,
-    /// The one after the last.
     pub to: u64,
-    /// How many.
     pub count: u64,
 }
 
@@ -87,7 +84,7 @@ pub struct Tally {
     pub violations: u64,
     /// How often it was tested in all runs.
     pub checked: u64,
-    /// How often it was tested in the run that tested it least.
+    /// How often it was tested in the run with the fewest tests.
     pub checked_min: u32,
     /// The smallest seed that breaks it.
     pub first_broken_seed: Option<u64>,
@@ -112,7 +109,7 @@ pub struct MetricTotals {
     pub rto_ms_max: u64,
     /// How far back losses go in the worst seed (recovery point), in milliseconds.
     pub rpo_ms_max: u64,
-    /// With many leaders: how many of `acked_writes_lost` never left a region that failed.
+    /// With multi-leader replication: how many of `acked_writes_lost` never left a region that failed.
     pub acked_writes_stranded: u64,
 }
 
@@ -137,7 +134,7 @@ impl ManySeeds {
             seeds,
             |runs| progress.add(runs),
             |batches| {
-                let runs = batches.flatten().map(|seed| run_to_the_end(scenario, seed));
+                let runs = batches.flatten().map(|seed| run_to_end(scenario, seed));
                 runs.map(|run| Self::of_run(run.as_ref()))
                     .reduce(Self::merge)
             },
@@ -153,21 +150,19 @@ impl ManySeeds {
     }
 
     fn of_run(run: &dyn Run) -> Self {
-        let ((end, _), seed) = (
-            run.ended().expect("the run has been to its end"),
-            run.seed(),
-        );
+        let (end, _) = run.ended().expect("the run has been to its end");
+        let seed = run.seed();
         let metrics = measure_run(run);
         let (lost, lost_ms) = lost_as_surveyed(run).unwrap_or_default();
         let tally = |promise| {
             let verdict = run.verdict(promise);
-            let is = |state| u64::from(verdict.state == state);
+            let count_if = |state| u64::from(verdict.state == state);
             let tally = Tally {
-                kept: is(State::Kept),
+                kept: count_if(State::Kept),
                 unsure: false,
-                at_risk: is(State::AtRisk),
-                broken: is(State::Broken),
-                unknown: is(State::Unknown),
+                at_risk: count_if(State::AtRisk),
+                broken: count_if(State::Broken),
+                unknown: count_if(State::Unknown),
                 violations: verdict.violations.into(),
                 checked: verdict.checked.into(),
                 checked_min: verdict.checked,
@@ -190,7 +185,7 @@ impl ManySeeds {
                 records: (end == End::Records).into(),
                 operations: (end == End::Operations).into(),
                 in_flight: (end == End::InFlight).into(),
-                first_stopped_seed: limit(end).map(|_| seed),
+                first_stopped_seed: limit_name(end).map(|_| seed),
             },
             promises: ByPromise(Promise::STANDARD.map(tally).into()),
             metrics: MetricTotals {
@@ -214,7 +209,7 @@ impl ManySeeds {
 
     /// Adds the runs of other seeds. The order does not matter.
     fn merge(mut self, other: Self) -> Self {
-        let first = |one: Option<u64>, other| one.into_iter().chain(other).min();
+        let first = |a: Option<u64>, b| a.into_iter().chain(b).min();
         self.seeds.from = self.seeds.from.min(other.seeds.from);
         self.seeds.to = self.seeds.to.max(other.seeds.to);
         self.seeds.count += other.seeds.count;
@@ -257,7 +252,9 @@ impl ManySeeds {
 /// If writes are stranded in a failed region: how many writes a survey counts as lost, and how many milliseconds that goes back.
 fn lost_as_surveyed(run: &dyn Run) -> Option<(u64, u64)> {
     let mut stranded = Stranded::new(run.scenario())?;
-    run.records().iter().for_each(|it| stranded.take(it));
+    run.records()
+        .iter()
+        .for_each(|record| stranded.take(record));
     stranded.writes().first()?;
     let only_losses = Asked {
         losses: true,
@@ -281,7 +278,7 @@ impl fmt::Display for ManySeeds {
             (ends.operations, End::Operations),
             (ends.in_flight, End::InFlight),
         ] {
-            if let (1.., Some(limit)) = (stopped, limit(end)) {
+            if let (1.., Some(limit)) = (stopped, limit_name(end)) {
                 writeln!(
                     f,
                     "{stopped} of them stopped early, at {limit}: their numbers cover less time"
@@ -318,14 +315,14 @@ impl fmt::Display for ManySeeds {
             )?;
             match tally.first_broken_seed {
                 Some(seed) => {
-                    let several = if tally.violations > tally.checked {
+                    let note = if tally.violations > tally.checked {
                         " (a test can find several violations)"
                     } else {
                         ""
                     };
                     writeln!(
                         f,
-                        "; broken {} times{several}, first in seed {seed}",
+                        "; broken {} times{note}, first in seed {seed}",
                         tally.violations
                     )?;
                 }
@@ -395,8 +392,12 @@ mod tests {
                 surveyor.add(seed..seed + 1);
                 surveyor.take()
             });
-            let lost = surveys.iter().map(|it| it.lost_writes.worst.unwrap().value);
-            let lost_us = surveys.iter().map(|it| it.lost_us.worst.unwrap().value);
+            let lost = surveys
+                .iter()
+                .map(|survey| survey.lost_writes.worst.unwrap().value);
+            let lost_us = surveys
+                .iter()
+                .map(|survey| survey.lost_us.worst.unwrap().value);
             let totals = ManySeeds::of(&on(2), &scenario, 0..3).unwrap().metrics;
             assert_eq!(totals.acked_writes_lost, lost.sum::<u64>());
             assert_eq!(totals.rpo_ms_max, lost_us.max().unwrap().div_ceil(1000));

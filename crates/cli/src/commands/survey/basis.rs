@@ -1,4 +1,4 @@
-//! What a reader must know about a scenario to understand the figures of its survey.
+//! The assumptions behind a survey's figures, such as where reads go. They are saved with the survey, so `merge` can print them.
 
 use std::collections::BTreeMap;
 
@@ -9,15 +9,15 @@ use replication::warning::beyond_the_model;
 use scene::survey::reads_go_to;
 use serde::{Deserialize, Serialize};
 
-/// A part from an earlier release has none of this.
+/// The default is for a part (shard) from an early release, which lacks all of this.
 #[derive(Debug, Default, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Basis {
     /// Where reads go, in words.
     pub reads_go_to: String,
-    /// Whether its times rest on a preset that has not met its server.
+    /// Whether the times rest on a preset that was not measured against a real server.
     pub unchecked_times: bool,
-    /// If its preset does not count as measured: why, and what the preset leaves out.
+    /// Why the preset does not count as measured, and what it leaves out.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub caveat: Option<String>,
     /// The promises that the real system can break in a way that the model leaves out.
@@ -30,29 +30,22 @@ pub struct Basis {
 
 impl Basis {
     pub fn of(scenario: &Scenario) -> Self {
-        let clients = scenario.document["clients"]
-            .as_array()
-            .into_iter()
-            .flatten();
-        let steps = clients
-            .clone()
-            .filter_map(|client| client["does"].as_array())
-            .flatten();
-        let script = scenario.document["script"].as_array().into_iter().flatten();
-        let has_own_route = clients.chain(steps).chain(script).any(|entry| {
-            ["/ask", "/read_policy", "/set/~1reads~1policy"]
-                .iter()
-                .any(|field| entry.pointer(field).is_some())
-                || entry.get("read").and(entry.get("via")).is_some()
+        let list = |field: &str| scenario.document[field].as_array().into_iter().flatten();
+        let steps = list("clients").filter_map(|client| client["does"].as_array());
+        let mut entries = list("clients").chain(steps.flatten()).chain(list("script"));
+        let has_own_route = entries.any(|entry| {
+            let routing_fields = ["/ask", "/read_policy", "/set/~1reads~1policy"];
+            let is_read_via = entry.get("read").and(entry.get("via")).is_some();
+            is_read_via || (routing_fields.iter()).any(|field| entry.pointer(field).is_some())
         });
-        let unless = if has_own_route {
+        let exception = if has_own_route {
             ", unless a client or the script chooses otherwise"
         } else {
             ""
         };
         let caveat = RealSystem::caveat(scenario);
         Basis {
-            reads_go_to: reads_go_to(scenario) + unless,
+            reads_go_to: reads_go_to(scenario) + exception,
             unchecked_times: caveat.is_some(),
             caveat,
             beyond_the_model: beyond_the_model(scenario),

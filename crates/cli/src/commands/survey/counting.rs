@@ -1,11 +1,12 @@
-//! By which rules the monitors counted a survey. Releases can give the same runs, and still count a promise differently.
+//! The version of the rules by which a survey counted violations. Two releases can give the same runs and still count a promise
+//! differently, so `merge` refuses to mix their parts (shards).
 
 use replication::promise::Promise;
 use serde::{Deserialize, Serialize};
 
 use super::basis::Basis;
 
-/// It rises when a monitor counts the same runs differently.
+/// Increment this when a monitor counts the same runs differently.
 const VERSION: u32 = 5;
 
 /// The rules of one survey.
@@ -13,24 +14,24 @@ const VERSION: u32 = 5;
 #[serde(deny_unknown_fields)]
 pub struct Counting {
     version: u32,
-    /// Only in a sum that a release up to 1.5.0 made: the promises that it lacks, because its parts counted them differently.
+    /// Only in a survey that a release up to 1.5.0 merged: the promises that it lacks, because its parts counted them differently.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     left_out: Vec<Promise>,
-    /// Only in such a sum: whether it adds up lost writes that were counted differently.
+    /// Only in such a survey: whether it adds up lost writes that were counted differently.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     mixes_losses: bool,
 }
 
 impl Counting {
-    /// That of a new survey.
+    /// The rules of a new survey.
     pub const CURRENT: Counting = Counting {
         version: VERSION,
         left_out: Vec::new(),
         mixes_losses: false,
     };
 
-    /// That of a part which does not name its rules. Only 1.1.0 wrote a basis and no rules.
-    pub fn unnamed(basis: &Basis) -> Self {
+    /// Infers the rules of a part that does not name them. Only 1.1.0 wrote a basis and no rules.
+    pub fn inferred(basis: &Basis) -> Self {
         let version = if basis.reads_go_to.is_empty() { 1 } else { 2 };
         Counting {
             version,
@@ -38,12 +39,12 @@ impl Counting {
         }
     }
 
-    /// Adds those of another part, which must have counted in the same way.
+    /// Merges the rules of another part, which must have the same version.
     pub fn merge(&mut self, other: &Counting) -> Result<(), String> {
-        let (own, version) = (self.version, other.version);
-        if version != own {
+        let (expected, version) = (self.version, other.version);
+        if version != expected {
             return Err(format!(
-                "version: {version} is not allowed: {own}, as in the first file"
+                "version: {version} is not allowed: {expected}, as in the first file"
             ));
         }
         self.mixes_losses |= other.mixes_losses;

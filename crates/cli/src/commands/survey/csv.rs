@@ -1,18 +1,18 @@
-//! Surveys as a table for spreadsheets and plots: one row for each figure.
+//! Surveys as CSV, for spreadsheets and plots: one row for each figure (metric) of each file.
 
 use text::escape::quoted_cell;
 
-use super::OfFile;
+use super::FileSurvey;
 use super::records::records;
 
 /// The table as CSV, with a header.
-pub fn csv(surveys: &[OfFile]) -> String {
+pub fn csv(surveys: &[FileSurvey]) -> String {
     let mut text =
         "file,title,figure,after_from_us,after_to_us,value,low,high,of,seeds,region,unsure,remarks\n".to_owned();
-    for of_file @ OfFile { file, survey, .. } in surveys {
-        let remarks = Some(of_file.remarks().join(" ")).filter(|remarks| !remarks.is_empty());
-        for figure in records(survey, &of_file.unsure()) {
-            let number = |number: Option<f64>| number.map_or(String::new(), |it| it.to_string());
+    for entry @ FileSurvey { file, survey, .. } in surveys {
+        let remarks = Some(entry.remarks().join(" ")).filter(|remarks| !remarks.is_empty());
+        for figure in records(survey, &entry.unsure()) {
+            let number = |value: Option<f64>| value.as_ref().map_or(String::new(), f64::to_string);
             let [from, to] = match figure.after_us {
                 Some(after) => after.map(|us| us.to_string()),
                 None => [String::new(), String::new()],

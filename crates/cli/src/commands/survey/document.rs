@@ -1,5 +1,5 @@
-//! The JSON document of surveys. It has figures for readers, and counts from which `merge` computes the figures
-//! again.
+//! The JSON file of `survey --format json`. It has computed figures for readers, and raw counts from which `merge` computes the
+//! figures again.
 
 use replication::survey::{MergeError, Survey};
 use serde::de::IgnoredAny;
@@ -10,13 +10,13 @@ use super::counting::Counting;
 use super::precision::Reached;
 use super::records::{FigureRecord, records};
 use super::story::NotShown;
-use super::{OfFile, lengths};
+use super::{FileSurvey, lengths};
 
 /// The most bytes that `merge` reads of a file.
-pub const BYTES: usize = 64 << 20;
+pub const BYTES_MAX: usize = 64 << 20;
 
 const FORMAT: &str = "replicascope survey";
-/// The version increases if a program that reads older documents could misunderstand the new ones.
+/// Increment this if a program that reads older documents could misunderstand the new ones.
 const VERSION: u32 = 1;
 
 /// A document that was read.
@@ -46,12 +46,10 @@ struct Entry {
 
 impl Entry {
     fn counting(&self) -> Counting {
-        self.counting
-            .clone()
-            .unwrap_or_else(|| Counting::unnamed(&self.basis))
+        (self.counting.clone()).unwrap_or_else(|| Counting::inferred(&self.basis))
     }
 
-    /// The error begins with the field at fault.
+    /// Adds another part of this survey. An error begins with the field at fault.
     fn merge(&mut self, other: Entry) -> Result<(), String> {
         const ADVICE: &str = "Run all parts with one scenario and one release";
         let mut counting = self.counting();
@@ -61,10 +59,10 @@ impl Entry {
         self.counting = Some(counting);
         self.not_shown.merge(other.not_shown);
         self.counts.merge(&other.counts).map_err(|error| {
-            let refusal = format!("counts/{error}: this file, and those before it");
+            let message = format!("counts/{error}: this file, and those before it");
             match error {
-                MergeError::Scenario => format!("{refusal}. {ADVICE}"),
-                MergeError::Asked | MergeError::Seed(_) => refusal,
+                MergeError::Scenario => format!("{message}. {ADVICE}"),
+                MergeError::Asked | MergeError::Seed(_) => message,
             }
         })
     }
@@ -72,14 +70,14 @@ impl Entry {
 
 /// A document to write.
 #[derive(Serialize)]
-struct Written<'a> {
+struct DocumentOut<'a> {
     format: &'a str,
     version: u32,
-    surveys: Vec<WrittenEntry<'a>>,
+    surveys: Vec<EntryOut<'a>>,
 }
 
 #[derive(Serialize)]
-struct WrittenEntry<'a> {
+struct EntryOut<'a> {
     file: &'a str,
     #[serde(skip_serializing_if = "Option::is_none")]
     precision: Option<&'a Reached>,
@@ -94,8 +92,8 @@ struct WrittenEntry<'a> {
 impl Document {
     /// Reads a document. The error is a sentence.
     pub fn from_bytes(bytes: &[u8]) -> Result<Self, String> {
-        if bytes.len() > BYTES {
-            return Err(format!("too large: at most {BYTES} bytes are allowed"));
+        if bytes.len() > BYTES_MAX {
+            return Err(format!("too large: at most {BYTES_MAX} bytes are allowed"));
         }
         let text = text::file::text(bytes)
             .map_err(|why| why.said("a part is what `survey --format json` prints"))?;
@@ -121,16 +119,16 @@ impl Document {
                 "surveys: {theirs} are not allowed: {mine}, as in the first file"
             ));
         }
-        for (number, (mine, theirs)) in self.surveys.iter_mut().zip(other.surveys).enumerate() {
+        for (index, (mine, theirs)) in self.surveys.iter_mut().zip(other.surveys).enumerate() {
             mine.merge(theirs)
-                .map_err(|error| format!("/surveys/{number}/{error}"))?;
+                .map_err(|error| format!("/surveys/{index}/{error}"))?;
         }
         Ok(())
     }
 
     /// The surveys of the document.
-    pub fn into_surveys(self) -> Vec<OfFile> {
-        let of_file = |entry: Entry| OfFile {
+    pub fn into_surveys(self) -> Vec<FileSurvey> {
+        let convert = |entry: Entry| FileSurvey {
             counting: entry.counting(),
             basis: entry.basis,
             not_shown: entry.not_shown,
@@ -138,22 +136,22 @@ impl Document {
             survey: entry.counts,
             reached: None,
         };
-        self.surveys.into_iter().map(of_file).collect()
+        self.surveys.into_iter().map(convert).collect()
     }
 }
 
 /// The document of these surveys, as one line of text.
-pub fn text(surveys: &[OfFile]) -> String {
-    let surveys = surveys.iter().map(|it| WrittenEntry {
-        file: &it.file,
-        precision: it.reached.as_ref(),
-        not_shown: &it.not_shown,
-        basis: &it.basis,
-        counting: &it.counting,
-        figures: records(&it.survey, &it.unsure()),
-        counts: &it.survey,
+pub fn text(surveys: &[FileSurvey]) -> String {
+    let surveys = surveys.iter().map(|entry| EntryOut {
+        file: &entry.file,
+        precision: entry.reached.as_ref(),
+        not_shown: &entry.not_shown,
+        basis: &entry.basis,
+        counting: &entry.counting,
+        figures: records(&entry.survey, &entry.unsure()),
+        counts: &entry.survey,
     });
-    crate::json(&Written {
+    crate::json_line(&DocumentOut {
         format: FORMAT,
         version: VERSION,
         surveys: surveys.collect(),

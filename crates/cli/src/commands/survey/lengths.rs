@@ -1,22 +1,22 @@
-//! Refuses a file for `merge` if a list or a text in it is longer than a survey ever writes.
+//! Guards `merge` against huge input: rejects a file with a list or a string that is longer than any that a survey writes.
 //!
-//! This walks through the file and keeps nothing. It has to come first: ten bytes of a histogram become 35 kB once they
-//! are read.
+//! A serde visitor walks through the JSON and keeps nothing. It has to run before the real parser, in which ten bytes of a
+//! histogram become 35 kB.
 
 use std::fmt;
 
 use replication::scenario::limits::REGIONS;
 use serde::de::{DeserializeSeed, Deserializer, Error, IgnoredAny, MapAccess, SeqAccess, Visitor};
 
-/// The most bytes of a text. A file's name can be longer, because it has the value of an `--also`.
-const TEXT_BYTES: usize = 4_096;
-const FILE_BYTES: usize = 1 << 18;
+/// The most bytes of a string. A file's name can be longer, because it includes the value of an `--also`.
+const STRING_BYTES_MAX: usize = 4_096;
+const FILE_NAME_BYTES_MAX: usize = 1 << 18;
 
 /// The most entries of the list in a field.
 fn entries_max(field: &str) -> usize {
     match field {
         // These are objects. As lists, their fields would have no names, and so no limits.
-        THE_FILE | A_SURVEY | "counts" => 0,
+        ROOT | SURVEY | "counts" => 0,
         "surveys" => 20,
         "regions" => *REGIONS.end(),
         "seeds" => 100_000,
@@ -32,13 +32,14 @@ fn has_latencies(field: &str) -> bool {
     matches!(field, "write_latency" | "read_latency" | "writes" | "reads")
 }
 
-const THE_FILE: &str = "the file";
-const A_SURVEY: &str = "a survey";
+// The root and the entries of `surveys` have no field name, so errors call them this.
+const ROOT: &str = "the file";
+const SURVEY: &str = "a survey";
 
-/// The error is a sentence. What is not JSON at all passes, and the reader refuses it.
+/// Checks all lengths. What is not JSON at all passes, and the real parser rejects it.
 pub fn check(bytes: &[u8]) -> Result<(), String> {
     let mut deserializer = serde_json::Deserializer::from_slice(bytes);
-    match Field(THE_FILE).deserialize(&mut deserializer) {
+    match Field(ROOT).deserialize(&mut deserializer) {
         Err(error) if error.is_data() => {
             Err(format!("not what `survey --format json` prints ({error})"))
         }
@@ -69,22 +70,22 @@ impl<'de> Visitor<'de> for Field<'_> {
     }
 
     fn visit_seq<A: SeqAccess<'de>>(self, mut list: A) -> Result<(), A::Error> {
-        let (field, most) = (self.0, entries_max(self.0));
-        if most == 0 {
+        let (field, max) = (self.0, entries_max(self.0));
+        if max == 0 {
             let error = format!("{field}: a list is not allowed: an object");
             return Err(Error::custom(error));
         }
         let entry = match field {
-            "surveys" => A_SURVEY,
+            "surveys" => SURVEY,
             _ if has_latencies(field) => "a histogram",
             _ => field,
         };
-        for _ in 0..=most {
+        for _ in 0..=max {
             if list.next_element_seed(Field(entry))?.is_none() {
                 return Ok(());
             }
         }
-        let error = format!("{field}: too long: at most {most} entries are allowed");
+        let error = format!("{field}: too long: at most {max} entries are allowed");
         Err(Error::custom(error))
     }
 
@@ -104,16 +105,16 @@ impl<'de> Visitor<'de> for Field<'_> {
 
     fn visit_str<E: Error>(self, text: &str) -> Result<(), E> {
         let (field, bytes) = (self.0, text.len());
-        let most = if field == "file" {
-            FILE_BYTES
+        let max = if field == "file" {
+            FILE_NAME_BYTES_MAX
         } else {
-            TEXT_BYTES
+            STRING_BYTES_MAX
         };
-        if bytes <= most {
+        if bytes <= max {
             Ok(())
         } else {
             Err(E::custom(format!(
-                "{field}: {bytes} bytes are not allowed: at most {most}"
+                "{field}: {bytes} bytes are not allowed: at most {max}"
             )))
         }
     }

@@ -1,11 +1,12 @@
-//! `replicascope survey` and `replicascope merge`: how often things happen, over many seeds.
+//! `replicascope survey` and `replicascope merge`: statistics of scenarios over many seeds, such as stale reads and latency.
+//! A survey can be split into parts (shards), which `merge` adds up.
 
 mod basis;
 mod counting;
 mod csv;
 mod document;
 mod lengths;
-pub mod precision;
+mod precision;
 mod records;
 mod report;
 mod story;
@@ -15,49 +16,49 @@ use std::ops::Range;
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
-use replication::promise::Promise;
+use replication::promise::{Promise, single_runs_only};
 use replication::scenario::Scenario;
 use replication::survey::{Asked, Survey, Surveyor};
 
 use crate::arguments::formats::SurveyFormat;
-use crate::arguments::{MergeArguments, SeedChoice, SurveyArguments};
+use crate::arguments::{MergeArguments, Precision, SeedChoice, SurveyArguments};
 use crate::input::no_effect;
 use crate::input::source::load;
 use crate::output::progress::Progress;
 use crate::runner::Runner;
-use crate::{Outcome, bytes_of, name, output, shown, warn_of};
+use crate::{Outcome, display_name, output, raw_name, read_bytes, warn};
 use basis::Basis;
 use counting::Counting;
 use document::Document;
-use precision::{Precision, Reached, next_look};
+use precision::{Reached, next_checkpoint};
 use story::NotShown;
 
 /// The survey of a file.
 #[derive(Debug)]
-pub struct OfFile {
+pub struct FileSurvey {
     /// The file, as the user named it.
     pub file: String,
     /// The results of its runs.
     pub survey: Survey,
-    /// With `--precision`: how precise they are.
+    /// With `--precision`: how precise the results are.
     pub reached: Option<Reached>,
-    /// What of the file's story they don't show.
+    /// What the file is about, but the runs don't show.
     pub not_shown: NotShown,
     /// What the figures rest on.
     pub basis: Basis,
-    /// By which rules its promises were counted.
+    /// The version of the rules by which promises were counted.
     pub counting: Counting,
 }
 
-impl OfFile {
+impl FileSurvey {
     /// The promises that no run has broken, but that the real system can break.
     fn unsure(&self) -> Vec<Promise> {
         scene::survey::unsure_in(&self.survey, &self.basis.beyond_the_model)
     }
 
-    /// What a reader must know before the figures.
+    /// The caveats to print before the figures.
     fn remarks(&self) -> Vec<String> {
-        let caveat = self.basis.caveat.as_deref().map(output::line);
+        let caveat = self.basis.caveat.as_deref().map(output::escape_line);
         caveat
             .into_iter()
             .chain(self.not_shown.sentences())
@@ -65,74 +66,70 @@ impl OfFile {
     }
 }
 
-/// Runs each scenario under many seeds. It reads all files first, so that a bad one stops everything.
+/// Runs each scenario with many seeds. It reads all files first, so that a bad one stops everything.
 pub fn survey(arguments: &SurveyArguments) -> Result<Outcome, Vec<String>> {
-    let (mut scenarios, mut originals) = (Vec::new(), Vec::new());
-    let mut refused = Vec::new();
+    // Each file gives one scenario, and one more for each `--also`. `sources` has the range of each file's scenarios.
+    let (mut scenarios, mut sources, mut errors) = (Vec::new(), Vec::new(), Vec::new());
     for file in &arguments.files {
-        let loaded = load(file).and_then(|loaded| {
-            let scenario = loaded.changed(&arguments.changes, None);
-            let scenario = scenario.map_err(|error| format!("{}: {error}", shown(file)))?;
-            Ok((loaded, Arc::new(scenario)))
+        let loaded = load(file).and_then(|source| {
+            let scenario = source.with_changes(&arguments.changes, None);
+            let scenario = scenario.map_err(|error| format!("{}: {error}", display_name(file)))?;
+            Ok((source, Arc::new(scenario)))
         });
-        let (loaded, scenario) = match loaded {
-            Ok(both) => both,
-            Err(error) => {
-                refused.push(error);
-                continue;
-            }
+        let Ok((source, scenario)) = loaded.map_err(|error| errors.push(error)) else {
+            continue;
         };
         let first = scenarios.len();
-        scenarios.push((name(file), Arc::clone(&scenario)));
+        scenarios.push((raw_name(file), Arc::clone(&scenario)));
         for change @ (pointer, value) in &arguments.also {
             match scenario.with(pointer, value.clone()) {
                 Ok(other) => {
-                    let name = format!("{}, {}", name(file), no_effect::written(change));
+                    let name = format!("{}, {}", raw_name(file), no_effect::format_change(change));
                     scenarios.push((name, Arc::new(other)));
                 }
-                Err(error) => refused.push(format!("{}: --also: {error}", shown(file))),
+                Err(error) => errors.push(format!("{}: --also: {error}", display_name(file))),
             }
         }
-        originals.push((shown(file), loaded, first..scenarios.len()));
+        sources.push((display_name(file), source, first..scenarios.len()));
     }
-    if !refused.is_empty() {
-        return Err(refused);
+    if !errors.is_empty() {
+        return Err(errors);
     }
-    let seeds = arguments.shard.of(&arguments.seeds);
-    let each = SeedChoice::Each(seeds.clone());
-    let mut warnings = Vec::new();
-    for (_, source, own) in &originals {
-        for (file, scenario) in &scenarios[own.clone()] {
-            warnings.push(source.warn(file, scenario, &each));
-            warn_of(file, replication::promise::single_runs_only(scenario));
+    let seeds = arguments.shard.part_of(&arguments.seeds);
+    let seed_choice = SeedChoice::Each(seeds.clone());
+    let mut scenario_warnings = Vec::new();
+    for (_, source, range) in &sources {
+        for (file, scenario) in &scenarios[range.clone()] {
+            scenario_warnings.push(source.warn(file, scenario, &seed_choice));
+            warn(file, single_runs_only(scenario));
         }
     }
-    for (file, source, _) in &originals {
+    for (file, source, _) in &sources {
         let (set, also) = (&arguments.changes, &arguments.also);
-        warn_of(
+        warn(
             file,
-            no_effect::of_changes(&source.scenario, set, also, &each),
+            no_effect::warnings(&source.scenario, set, also, &seed_choice),
         );
     }
     let runner = Runner::interruptible();
-    let all = seeds.end.saturating_sub(seeds.start) * scenarios.len() as u64;
+    let runs = seeds.end.saturating_sub(seeds.start) * scenarios.len() as u64;
     let (asked, precision) = (&arguments.asked(), arguments.precision);
     let progress =
-        &mut precision.map_or_else(|| Progress::new(all, "runs"), |_| Progress::open_ended());
-    let (mut surveys, mut complaints) = (Vec::new(), Vec::new());
-    for ((file, scenario), warnings) in scenarios.into_iter().zip(warnings) {
+        &mut precision.map_or_else(|| Progress::new(runs, "runs"), |_| Progress::open_ended());
+    let (mut surveys, mut warnings) = (Vec::new(), Vec::new());
+    for ((file, scenario), printed) in scenarios.into_iter().zip(scenario_warnings) {
         let seeds = seeds.clone();
         let survey = match precision {
             Some(precision) => run_until(precision, &runner, &scenario, asked, seeds, progress),
             None => run(&runner, &scenario, asked, seeds, progress),
         };
-        let reached = precision.map(|precision| precision.of(&survey));
-        let complaint = reached.as_ref().and_then(Reached::complaint);
-        complaints.extend(complaint.map(|complaint| format!("{file}: {complaint}")));
-        surveys.push(OfFile {
+        let reached = precision.map(|precision| Reached::of(precision, &survey));
+        let warning = reached.as_ref().and_then(Reached::warning);
+        warnings.extend(warning.map(|warning| format!("{file}: {warning}")));
+        surveys.push(FileSurvey {
             counting: Counting::CURRENT,
             basis: Basis::of(&scenario),
-            not_shown: NotShown::of(&scenario, &survey, &warnings),
+            not_shown: NotShown::of(&scenario, &survey, &printed),
             file,
             survey,
             reached,
@@ -140,8 +137,8 @@ pub fn survey(arguments: &SurveyArguments) -> Result<Outcome, Vec<String>> {
     }
     progress.clear();
     let outcome = Outcome {
-        complaints,
-        ..Outcome::fine(print(surveys, arguments.output.format))
+        warnings,
+        ..Outcome::ok(render(surveys, arguments.output.format))
     };
     Ok(runner.finish(outcome))
 }
@@ -155,29 +152,32 @@ pub fn merge(arguments: &MergeArguments) -> Result<Outcome, String> {
             None => merged = Some(document),
             Some(merged) => merged
                 .merge(document)
-                .map_err(|error| format!("{}: {error}", shown(file)))?,
+                .map_err(|error| format!("{}: {error}", display_name(file)))?,
         }
     }
     let surveys = merged.map_or_else(Vec::new, Document::into_surveys);
     for survey in &surveys {
-        warn_of(&output::line(&survey.file), survey.counting.warnings());
+        warn(
+            &output::escape_line(&survey.file),
+            survey.counting.warnings(),
+        );
     }
-    Ok(Outcome::fine(print(surveys, arguments.output.format)))
+    Ok(Outcome::ok(render(surveys, arguments.output.format)))
 }
 
 fn read(file: &OsString) -> Result<Document, String> {
-    let bytes = bytes_of(file, document::BYTES)?;
+    let bytes = read_bytes(file, document::BYTES_MAX)?;
     let document = Document::from_bytes(&bytes);
-    document.map_err(|error| format!("{}: {error}", shown(file)))
+    document.map_err(|error| format!("{}: {error}", display_name(file)))
 }
 
-fn print(surveys: Vec<OfFile>, format: SurveyFormat) -> String {
+fn render(surveys: Vec<FileSurvey>, format: SurveyFormat) -> String {
     match format {
         SurveyFormat::Text => {
-            let marked = |it: OfFile| OfFile {
-                file: output::line(&it.file),
-                survey: output::marked_survey(it.survey),
-                ..it
+            let marked = |entry: FileSurvey| FileSurvey {
+                file: output::escape_line(&entry.file),
+                survey: output::marked_survey(entry.survey),
+                ..entry
             };
             report::text(&Vec::from_iter(surveys.into_iter().map(marked)))
         }
@@ -208,7 +208,7 @@ fn run(
     all.expect("there is at least one thread")
 }
 
-/// The same, but only until the figures are precise enough.
+/// Like [`run`], but stops when the figures are precise enough.
 fn run_until(
     precision: Precision,
     runner: &Runner,
@@ -220,12 +220,12 @@ fn run_until(
     let mut survey = Survey::new(scenario, asked.clone());
     let first = seeds.start;
     while !seeds.is_empty() && !runner.is_stopped.load(Ordering::Relaxed) {
-        let end = seeds.end.min(first + next_look(seeds.start - first));
+        let end = seeds.end.min(first + next_checkpoint(seeds.start - first));
         let more = run(runner, scenario, asked, seeds.start..end, progress);
         survey.merge(&more).expect("these are other seeds");
         seeds.start = end;
-        let reached = precision.of(&survey);
-        progress.say(reached.worst().unwrap_or_default());
+        let reached = Reached::of(precision, &survey);
+        progress.set_message(reached.worst().unwrap_or_default());
         if reached.is_enough() {
             break;
         }

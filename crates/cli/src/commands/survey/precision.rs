@@ -1,6 +1,6 @@
-//! `survey --precision`: when a survey has made enough runs.
+//! `survey --precision`: stops a survey when the confidence intervals of its main figures are narrow enough.
 //!
-//! The figures are looked at after fixed numbers of runs. So neither the number of threads nor the other scenarios change
+//! The figures are checked after fixed numbers of runs. So neither the number of threads nor the other scenarios change
 //! where a survey stops. A lucky streak of events ends it sooner, which raises a share a little: by about 0.2 % of its
 //! value at ±10 %. A test measures that, and how often the interval covers the truth.
 
@@ -9,13 +9,14 @@ use serde::Serialize;
 use text::number::{grouped, percent};
 
 use super::records::{FigureRecord, records};
+use crate::arguments::Precision;
 
-/// The runs between two looks, at least. Fewer would say too little about how much runs differ.
+/// The fewest runs between two checkpoints. Fewer would say too little about how much runs differ.
 const RUNS_MIN: u64 = 100;
 
 /// The figures that have to be precise, if they are asked for. All promises count too. The other figures are about parts
 /// of these, and some part is always rare.
-const MAIN: [&str; 8] = [
+const MAIN_FIGURES: [&str; 8] = [
     "stale_reads",
     "stale_reads_before_fault",
     "write_latency_p50_us",
@@ -25,10 +26,6 @@ const MAIN: [&str; 8] = [
     "lost_writes_runs",
     "outage_runs",
 ];
-
-/// How far the ends of an interval may be from its value, as a share of that value.
-#[derive(Clone, Copy, Debug, PartialEq)]
-pub struct Precision(pub f64);
 
 /// How precise a survey is.
 #[derive(Debug, Serialize)]
@@ -50,40 +47,38 @@ struct TooWide {
     precision: Option<f64>,
 }
 
-/// The number of runs after which the figures are looked at next. It grows by a tenth, so few runs are too many.
-pub fn next_look(runs: u64) -> u64 {
+/// The number of runs at the next checkpoint. It grows by about a tenth, so a survey makes few runs more than it needs.
+pub fn next_checkpoint(runs: u64) -> u64 {
     runs + (runs / 10).next_multiple_of(RUNS_MIN).max(RUNS_MIN)
 }
 
-impl Precision {
+impl Reached {
     /// How precise the main figures of a survey are.
-    pub fn of(self, survey: &Survey) -> Reached {
-        self.of_figures(records(survey, &[]), survey.seeds.len())
+    pub fn of(wanted: Precision, survey: &Survey) -> Reached {
+        Reached::of_figures(wanted, records(survey, &[]), survey.seeds.len())
     }
 
-    fn of_figures(self, figures: Vec<FigureRecord>, runs: u64) -> Reached {
-        let is_main = |name: &str| MAIN.contains(&name) || name.starts_with("broken_");
+    fn of_figures(Precision(wanted): Precision, figures: Vec<FigureRecord>, runs: u64) -> Reached {
+        let is_main = |name: &str| MAIN_FIGURES.contains(&name) || name.starts_with("broken_");
         let mut reached = Reached {
-            wanted: self.0,
+            wanted,
             too_wide: Vec::new(),
             never_happened: Vec::new(),
             runs,
         };
-        for it in figures.into_iter().filter(|it| is_main(&it.figure)) {
-            let (figure, value) = (it.figure, it.value);
-            let ends = it.low.zip(it.high);
+        for record in figures.into_iter().filter(|record| is_main(&record.figure)) {
+            let (figure, value) = (record.figure, record.value);
+            let ends = record.low.zip(record.high);
             let precision = ends.map(|(low, high)| f64::max(value - low, high - value) / value);
             if value == 0.0 {
                 reached.never_happened.push(figure);
-            } else if precision.is_none_or(|precision| precision > self.0) {
+            } else if precision.is_none_or(|precision| precision > wanted) {
                 reached.too_wide.push(TooWide { figure, precision });
             }
         }
         reached
     }
-}
 
-impl Reached {
     /// Whether the survey can stop. It waits for an event that never happens for 1,000 runs at 10 %, and for 100,000 at 1 %.
     pub fn is_enough(&self) -> bool {
         let patience = (10.0 / (self.wanted * self.wanted)).round() as u64;
@@ -92,14 +87,14 @@ impl Reached {
 
     /// The figure that is furthest from the precision, in words.
     pub fn worst(&self) -> Option<String> {
-        let width = |it: &TooWide| it.precision.unwrap_or(f64::INFINITY);
-        let worst = (self.too_wide.iter()).max_by(|one, other| width(one).total_cmp(&width(other)));
-        worst.map(TooWide::words)
+        let width = |figure: &TooWide| figure.precision.unwrap_or(f64::INFINITY);
+        let worst = (self.too_wide.iter()).max_by(|a, b| width(a).total_cmp(&width(b)));
+        worst.map(TooWide::describe)
     }
 
-    /// What to tell if some figures are not precise enough.
-    pub fn complaint(&self) -> Option<String> {
-        let figures = Vec::from_iter(self.too_wide.iter().map(TooWide::words));
+    /// A warning if some figures are not precise enough.
+    pub fn warning(&self) -> Option<String> {
+        let figures = Vec::from_iter(self.too_wide.iter().map(TooWide::describe));
         let (wanted, runs) = (plus_minus(self.wanted), grouped(self.runs));
         (!figures.is_empty()).then(|| {
             let figures = figures.join(", ");
@@ -126,14 +121,13 @@ impl Reached {
 }
 
 impl TooWide {
-    fn words(&self) -> String {
+    fn describe(&self) -> String {
         match self.precision {
             // Rounded up, so that it never looks like the wanted one.
-            Some(it) => format!(
-                "{} has {}",
-                self.figure,
-                plus_minus((it * 1e3).ceil() / 1e3)
-            ),
+            Some(precision) => {
+                let rounded = (precision * 1e3).ceil() / 1e3;
+                format!("{} has {}", self.figure, plus_minus(rounded))
+            }
             None => format!("{} has no upper end", self.figure),
         }
     }
@@ -154,7 +148,7 @@ mod tests {
     fn stopped(random: &mut Random, per_mille: u32) -> FigureRecord {
         let mut lost = Proportion::default();
         loop {
-            for seed in lost.runs..next_look(lost.runs) {
+            for seed in lost.runs..next_checkpoint(lost.runs) {
                 lost.add_run(seed, 1, (random.below(1000) < per_mille).into());
             }
             let estimate = lost.estimate().unwrap();
@@ -166,7 +160,7 @@ mod tests {
                 of: lost.runs,
                 ..FigureRecord::default()
             };
-            let reached = Precision(0.1).of_figures(vec![figure.clone()], lost.runs);
+            let reached = Reached::of_figures(Precision(0.1), vec![figure.clone()], lost.runs);
             if reached.is_enough() {
                 return figure;
             }

@@ -1,4 +1,4 @@
-//! The figures of a survey as records, for JSON and CSV.
+//! Flattens a survey's figures (its metrics, such as stale reads or p99 latency) into records, for JSON and CSV.
 
 use replication::promise::Promise;
 use replication::survey::{BUDGETS_US, Estimate, Period, Proportion, Survey};
@@ -8,7 +8,7 @@ use serde::Serialize;
 /// One value of a figure.
 #[derive(Clone, Debug, Default, PartialEq, Serialize)]
 pub struct FigureRecord {
-    /// Its name.
+    /// The name of the figure.
     pub figure: String,
     /// For reads after a write: the shortest and the longest time since that write, in microseconds.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -16,7 +16,7 @@ pub struct FigureRecord {
     /// If it is about the clients of one region: the name of the region.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub region: Option<String>,
-    /// Its value: a share from 0 to 1, microseconds, or a count.
+    /// A share from 0 to 1, microseconds, or a count.
     pub value: f64,
     /// The lower end of the confidence interval (95 %), if the figure has one.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -40,7 +40,7 @@ pub fn records(survey: &Survey, unsure: &[Promise]) -> Vec<FigureRecord> {
     let mut add = |figures: &[Figure], periods: &[Period], region| {
         for figure in figures.iter().filter(|figure| !figure.name.is_empty()) {
             let periods = periods.iter();
-            all.extend(periods.flat_map(|period| of_figure(figure, survey, *period, region)));
+            all.extend(periods.flat_map(|period| figure_records(figure, survey, *period, region)));
         }
     };
     let whole = &[Period::Whole];
@@ -49,7 +49,7 @@ pub fn records(survey: &Survey, unsure: &[Promise]) -> Vec<FigureRecord> {
         add(figures::READS, &[Period::Usual], None);
         add(figures::READS, &[Period::AfterFault], None);
     }
-    let regions = survey.regions.iter().map(|it| Some(it.region.as_str()));
+    let regions = (survey.regions.iter()).map(|stats| Some(stats.region.as_str()));
     for region in [None].into_iter().chain(regions) {
         add(figures::LATENCIES, whole, region);
         if survey.has_faults() {
@@ -76,49 +76,51 @@ pub fn records(survey: &Survey, unsure: &[Promise]) -> Vec<FigureRecord> {
     all
 }
 
-fn of_figure(
+/// The records of one figure, for one period and perhaps one region. Most variants of `Source` hold a function that gets the data.
+fn figure_records(
     figure: &Figure,
     survey: &Survey,
     period: Period,
     region: Option<&str>,
 ) -> Vec<FigureRecord> {
-    let when = match period {
+    let suffix = match period {
         Period::Whole => "",
         Period::Usual => "_before_fault",
         Period::AfterFault => "_after_fault",
     };
-    let whose = if region.is_some() { "region_" } else { "" };
-    let name = format!("{whose}{}{when}", figure.name);
-    let exact = |name: &str, value: f64, of, seeds: &[u64]| FigureRecord {
+    let prefix = if region.is_some() { "region_" } else { "" };
+    let name = format!("{prefix}{}{suffix}", figure.name);
+    let exact = |name: &str, value: f64, base, seeds: &[u64]| FigureRecord {
         figure: name.to_owned(),
         region: region.map(str::to_owned),
         value,
-        of,
+        of: base,
         seeds: seeds.to_vec(),
         ..FigureRecord::default()
     };
-    let estimated = |name: &str, estimate: Estimate, of, seeds: &[u64]| FigureRecord {
+    let estimated = |name: &str, estimate: Estimate, base, seeds: &[u64]| FigureRecord {
         low: Some(estimate.low),
         high: Some(estimate.high).filter(|high| high.is_finite()),
-        ..exact(name, estimate.value, of, seeds)
+        ..exact(name, estimate.value, base, seeds)
     };
-    let share = |name: &str, it: &Proportion| {
-        Some(estimated(name, it.estimate()?, it.tests, it.seeds.seeds()))
+    let share = |name: &str, proportion: &Proportion| {
+        let (tests, seeds) = (proportion.tests, proportion.seeds.seeds());
+        Some(estimated(name, proportion.estimate()?, tests, seeds))
     };
     let reads = survey.seen(period);
     match figure.source {
-        Source::Curve(of) => Vec::from_iter(of(reads).curve().iter().map(|point| FigureRecord {
+        Source::Curve(get) => Vec::from_iter(get(reads).curve().iter().map(|point| FigureRecord {
             after_us: Some([point.from_us, point.to_us]),
             ..estimated(&name, point.share, point.reads, &point.seeds)
         })),
-        Source::Reads(of) => Vec::from_iter(share(&name, of(reads))),
+        Source::Reads(get) => Vec::from_iter(share(&name, get(reads))),
         Source::Ages => {
             let names = BUDGETS_US.map(|us| name.replace("{}", &(us / 1000).to_string()));
             let ages = names.iter().zip(reads.old);
             ages.filter_map(|(name, old)| share(name, old)).collect()
         }
         Source::Latency(timed) => {
-            let [mut latencies, after] = timed.map(|it| survey.latency(it, region));
+            let [mut latencies, after] = timed.map(|kind| survey.latency(kind, region));
             match period {
                 Period::Whole => latencies.to_mut().merge(&after),
                 Period::Usual => {}
@@ -130,24 +132,25 @@ fn of_figure(
                 Some(estimated(&name, latencies.quantile(*share)?, count, &[]))
             }))
         }
-        Source::Share(of) => Vec::from_iter(of(survey).and_then(|it| share(&name, it))),
-        Source::Part(of) => match of(survey) {
+        Source::Share(get) => Vec::from_iter(get(survey).and_then(|part| share(&name, part))),
+        Source::Part(get) => match get(survey) {
             (_, 0) => Vec::new(),
             (count, all) => vec![exact(&name, count as f64 / all as f64, all, &[])],
         },
-        Source::Median(of) => {
-            let (median, runs) = (of(survey).typical(), of(survey).some.hits);
-            Vec::from_iter(median.map(|it| exact(&name, it as f64, runs, &[])))
+        Source::Median(get) => {
+            let (median, runs) = (get(survey).typical(), get(survey).some.hits);
+            Vec::from_iter(median.map(|median| exact(&name, median as f64, runs, &[])))
         }
-        Source::Worst(of) => {
-            let (worst, runs) = (of(survey).worst, of(survey).some.hits);
-            Vec::from_iter(worst.map(|it| exact(&name, it.value as f64, runs, &[it.seed])))
+        Source::Worst(get) => {
+            let (worst, runs) = (get(survey).worst, get(survey).some.hits);
+            Vec::from_iter(worst.map(|worst| exact(&name, worst.value as f64, runs, &[worst.seed])))
         }
         Source::Promises => {
-            let promises = survey.promises.iter();
-            Vec::from_iter(
-                promises.filter_map(|it| share(&name.replace("{}", it.promise.name()), &it.runs)),
-            )
+            let records = survey
+                .promises
+                .iter()
+                .filter_map(|stats| share(&name.replace("{}", stats.promise.name()), &stats.runs));
+            records.collect()
         }
     }
 }

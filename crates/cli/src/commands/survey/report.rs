@@ -1,4 +1,4 @@
-//! Surveys for people: the sentences, the table and the warnings of the page, as lines of text.
+//! Formats surveys as text: the same sentences, table and warnings that the web app shows. Each file is a column of the table.
 
 use replication::survey::{Asked, Survey};
 use scene::survey::{
@@ -6,52 +6,51 @@ use scene::survey::{
 };
 use text::number::count;
 
-use super::OfFile;
-use super::precision::Reached;
+use super::FileSurvey;
 use crate::output;
 
 /// The text for all surveys.
-pub fn text(files: &[OfFile]) -> String {
+pub fn text(files: &[FileSurvey]) -> String {
     let surveys = Vec::from_iter(files.iter().map(|file| &file.survey));
     let numbers = Vec::from_iter((1..=files.len()).map(|number| format!("[{number}]")));
     let mut blocks: Vec<Vec<String>> = Vec::new();
-    for (of_file, number) in files.iter().zip(&numbers) {
-        let (file, survey) = (&of_file.file, &of_file.survey);
+    for (entry, number) in files.iter().zip(&numbers) {
+        let (file, survey) = (&entry.file, &entry.survey);
         let title = match files.len() {
             1 => survey.title.clone(),
             _ => format!("{number} {} ({file})", survey.title),
         };
-        let mut runs = runs(survey);
-        if survey.stale.estimate().is_some() && !of_file.basis.reads_go_to.is_empty() {
-            runs += &format!(" Reads go to {}.", output::line(&of_file.basis.reads_go_to));
+        let mut runs = describe_runs(survey);
+        if survey.stale.estimate().is_some() && !entry.basis.reads_go_to.is_empty() {
+            runs += &format!(
+                " Reads go to {}.",
+                output::escape_line(&entry.basis.reads_go_to)
+            );
         }
         let mut lines = vec![title, runs];
-        let reached = of_file.reached.iter().filter(|_| survey.ended.whole > 0);
-        lines.extend(reached.flat_map(Reached::sentences));
-        lines.extend(of_file.remarks());
-        lines.extend(sentences(
-            survey,
-            &surveys,
-            &of_file.not_shown.unjudged,
-            &of_file.unsure(),
-        ));
-        lines.extend(without_failure(survey).map(str::to_owned));
+        if let Some(reached) = &entry.reached
+            && survey.ended.whole > 0
+        {
+            lines.extend(reached.sentences());
+        }
+        lines.extend(entry.remarks());
+        let (unjudged, unsure) = (&entry.not_shown.unjudged, entry.unsure());
+        lines.extend(sentences(survey, &surveys, unjudged, &unsure));
+        lines.extend(no_failure_note(survey).map(str::to_owned));
         blocks.push(lines);
     }
     let mut groups = table(&surveys, true);
-    mark_unsure(
-        &mut groups,
-        &Vec::from_iter(files.iter().map(OfFile::unsure)),
-    );
+    let unsure = Vec::from_iter(files.iter().map(FileSurvey::unsure));
+    mark_unsure(&mut groups, &unsure);
     groups.extend(assumptions(&surveys));
-    blocks.push(aligned(&groups, &numbers, files));
+    blocks.push(table_lines(&groups, &numbers, files));
     let warnings = warnings(&surveys, &numbers).into_iter();
-    blocks.push(warnings.map(|it| format!("Warning: {it}")).collect());
+    blocks.push(warnings.map(|text| format!("Warning: {text}")).collect());
     blocks.retain(|lines| !lines.is_empty());
     Vec::from_iter(blocks.iter().map(|lines| lines.join("\n") + "\n")).join("\n")
 }
 
-fn runs(Survey { seeds, .. }: &Survey) -> String {
+fn describe_runs(Survey { seeds, .. }: &Survey) -> String {
     let (Some(first), Some(last)) = (seeds.ranges().next(), seeds.ranges().last()) else {
         return "No run.".to_owned();
     };
@@ -60,8 +59,8 @@ fn runs(Survey { seeds, .. }: &Survey) -> String {
     format!("{runs}, with the seeds {from} to {to}{gaps}.")
 }
 
-/// If nothing fails, the table has no rows about failures. Somebody who has asked only for some figures would miss them.
-fn without_failure(survey: &Survey) -> Option<&'static str> {
+/// A note on why the table has no rows about failures, for somebody who has asked for those figures in particular.
+fn no_failure_note(survey: &Survey) -> Option<&'static str> {
     let asked = &survey.asked;
     let is_missed = (asked.losses || asked.outages) && *asked != Asked::all();
     (is_missed && survey.ended.whole > 0 && !shows_failures(survey)).then_some(
@@ -69,20 +68,20 @@ fn without_failure(survey: &Survey) -> Option<&'static str> {
     )
 }
 
-/// The lines of the table. If it has several columns, their `heads` are above them.
-fn aligned(groups: &[RowGroup], heads: &[String], files: &[OfFile]) -> Vec<String> {
+/// The lines of the table. If it has several columns, their `headings` are above them.
+fn table_lines(groups: &[RowGroup], headings: &[String], files: &[FileSurvey]) -> Vec<String> {
     let mut rows: Vec<Vec<String>> = Vec::new();
-    if heads.len() > 1 && !groups.is_empty() {
-        rows.push([&[String::new()], heads].concat());
+    if headings.len() > 1 && !groups.is_empty() {
+        rows.push([&[String::new()], headings].concat());
     }
     for group in groups {
         rows.push(vec![group.title.to_owned()]);
         for row in &group.rows {
-            let place = row.pointer.map(|pointer| format!(" ({pointer})"));
-            let name = format!("  {}{}", row.name, place.unwrap_or_default());
-            let texts = [name].into_iter().chain(row.cells.iter().map(cell));
+            let pointer = row.pointer.map(|pointer| format!(" ({pointer})"));
+            let name = format!("  {}{}", row.name, pointer.unwrap_or_default());
+            let texts = [name].into_iter().chain(row.cells.iter().map(cell_text));
             // The name of a region is measured as it is printed.
-            rows.push(texts.map(|text| output::line(&text)).collect());
+            rows.push(texts.map(|text| output::escape_line(&text)).collect());
         }
         if group.has_times && files.iter().any(|file| file.basis.unchecked_times) {
             let marks = files.iter().map(|file| {
@@ -92,13 +91,8 @@ fn aligned(groups: &[RowGroup], heads: &[String], files: &[OfFile]) -> Vec<Strin
                     ""
                 }
             });
-            rows.push(
-                ["  these times"]
-                    .into_iter()
-                    .chain(marks)
-                    .map(str::to_owned)
-                    .collect(),
-            );
+            let cells = ["  these times"].into_iter().chain(marks);
+            rows.push(cells.map(str::to_owned).collect());
         }
     }
     let width = |column: usize| {
@@ -106,7 +100,7 @@ fn aligned(groups: &[RowGroup], heads: &[String], files: &[OfFile]) -> Vec<Strin
         let rows = rows.iter().filter(|row| row.len() > 1);
         rows.map(|row| row[column].chars().count()).max()
     };
-    let widths = Vec::from_iter((0..=heads.len()).filter_map(width));
+    let widths = Vec::from_iter((0..=headings.len()).filter_map(width));
     let line = |row: &Vec<String>| {
         let cells = row.iter().zip(&widths);
         let line = String::from_iter(cells.map(|(cell, width)| format!("{cell:width$}  ")));
@@ -116,7 +110,7 @@ fn aligned(groups: &[RowGroup], heads: &[String], files: &[OfFile]) -> Vec<Strin
 }
 
 /// "3.1 % (2.9 to 3.3 %), seed 4". The page has a button for that seed.
-fn cell(Cell { value, range, seed }: &Cell) -> String {
+fn cell_text(Cell { value, range, seed }: &Cell) -> String {
     let value = if value.is_empty() { "–" } else { value };
     let range = (!range.is_empty()).then(|| format!(" ({range})"));
     let seed = seed.map(|seed| format!(", seed {seed}"));

@@ -1,4 +1,5 @@
-//! What a file is about and its survey does not show. Without this, a calm result would seem to deny the file's story.
+//! Notes on what a file is about but its survey does not show, such as an expected violation that no run has. Without them, an
+//! uneventful result would seem to refute the file's story.
 
 use replication::promise::Promise;
 use replication::scenario::Scenario;
@@ -21,26 +22,15 @@ pub struct NotShown {
 impl NotShown {
     pub fn of(scenario: &Scenario, survey: &Survey, warnings: &[Warning]) -> Self {
         let is_unbroken = |promise: &Promise| {
-            survey
-                .promises
-                .iter()
-                .any(|stats| *promise == stats.promise && stats.runs.hits == 0)
+            let mut judged = survey.promises.iter();
+            judged.any(|stats| *promise == stats.promise && stats.runs.hits == 0)
         };
-        let ignored = warnings
-            .iter()
-            .filter(|warning| warning.kind == WarningKind::NoEffect);
+        let ignored = (warnings.iter()).filter(|warning| warning.kind == WarningKind::NoEffect);
+        let unjudged = scenario.promises().filter(|promise| !promise.is_standard());
+        let expected = scenario.expect.broken.iter().copied();
         NotShown {
-            unjudged: scenario
-                .promises()
-                .filter(|promise| !promise.is_standard())
-                .collect(),
-            unbroken: scenario
-                .expect
-                .broken
-                .iter()
-                .copied()
-                .filter(is_unbroken)
-                .collect(),
+            unjudged: unjudged.collect(),
+            unbroken: expected.filter(is_unbroken).collect(),
             without_effect: ignored.map(|warning| warning.pointer.clone()).collect(),
         }
     }
@@ -49,7 +39,7 @@ impl NotShown {
         *self == NotShown::default()
     }
 
-    /// Keeps what the runs of another part don't show either.
+    /// Keeps what the runs of another part (shard) don't show either.
     pub fn merge(&mut self, other: NotShown) {
         self.unbroken
             .retain(|promise| other.unbroken.contains(promise));
@@ -59,14 +49,10 @@ impl NotShown {
 
     pub fn sentences(&self) -> Vec<String> {
         let titles = |promises: &[Promise]| {
-            Vec::from_iter(
-                promises
-                    .iter()
-                    .map(|promise| format!("“{}”", promise.title())),
-            )
-            .join(", ")
+            let quote = |promise: &Promise| format!("“{}”", promise.title());
+            Vec::from_iter(promises.iter().map(quote)).join(", ")
         };
-        let all = [
+        let templates = [
             (
                 "The file is about ",
                 titles(&self.unjudged),
@@ -79,13 +65,14 @@ impl NotShown {
             ),
             (
                 "In these runs, ",
-                crate::output::line(&self.without_effect.join(", ")),
+                crate::output::escape_line(&self.without_effect.join(", ")),
                 " had no effect.",
             ),
         ];
-        all.into_iter()
-            .filter(|(_, what, _)| !what.is_empty())
-            .map(|(start, what, end)| [start, &what, end].concat())
+        templates
+            .into_iter()
+            .filter(|(_, list, _)| !list.is_empty())
+            .map(|(start, list, end)| [start, &list, end].concat())
             .collect()
     }
 }

@@ -1,18 +1,19 @@
-//! What does a copy get, and what does it throw away, when it comes back?
+//! Questions about catching up: which writes does a copy fetch, and which does it discard, when it restarts?
+//! `shared` draws what the four stories behind the choices have in common, and `rng` draws the rest. Copy 0 is the leader, L.
 
 use text::language::sentences;
 use text::{msg, tr, trn};
 
 use super::failover::orders;
-use super::replay::TaleRun;
-use super::tale::{Datum, Tale, TaleRule, TaleStep};
+use super::replay::StoryRun;
+use super::story::{Datum, Rule, Step, Story};
 use super::{
-    ASYNCHRONOUS, BREAKS, CLIENTS, CRASHES, CellMark, GOODS, LEADER, LEADER_AND_FOLLOWERS,
-    QuestionForm, QuestionSubject, Solved, as_choice, some,
+    ASYNCHRONOUS, BREAKS, CLIENTS, CRASHES, CellMark, LEADER, LEADER_AND_FOLLOWERS, PRODUCTS,
+    QuestionForm, QuestionSubject, Solved, item_list, items_choice,
 };
 use crate::Paragraph;
-use crate::dice::Dice;
 use crate::kinds::term;
+use crate::rng::Rng;
 
 const GIVEN: &str = msg!(
     "Replication is asynchronous. A copy that comes back makes its log the same as the leader’s."
@@ -21,16 +22,16 @@ const GIVEN: &str = msg!(
 pub const SUBJECT: QuestionSubject = QuestionSubject {
     forms: &[
         QuestionForm {
-            ask: msg!("What does the follower get when it is back?"),
+            prompt: msg!("What does the follower get when it is back?"),
             weight: 1,
-            choices: None,
-            draw: follower,
+            fixed_choices: None,
+            generate: follower,
         },
         QuestionForm {
-            ask: msg!("What does L do when it is back?"),
+            prompt: msg!("What does L do when it is back?"),
             weight: 1,
-            choices: None,
-            draw: old_leader,
+            fixed_choices: None,
+            generate: old_leader,
         },
     ],
     terms: &[
@@ -49,133 +50,136 @@ pub const SUBJECT: QuestionSubject = QuestionSubject {
     ],
 };
 
-/// What a copy has before the last step, what it throws away then, and what it gets.
-fn changes(tale: &Tale, copy: usize) -> Option<[Vec<String>; 3]> {
-    let mut run = TaleRun::of(tale)?;
-    let before = run.holdings_after(tale.steps.len() - 2).swap_remove(copy);
+/// The orders that a copy has before its restart in the last step, that it drops then, and that it gets.
+struct CatchUp {
+    had: Vec<String>,
+    drops: Vec<String>,
+    gets: Vec<String>,
+}
+
+fn catch_up(story: &Story, copy: usize) -> Option<CatchUp> {
+    let mut run = StoryRun::new(story)?;
+    let before = run.holdings_after(story.steps.len() - 2).swap_remove(copy);
     let after = run.holdings().swap_remove(copy);
-    let only_in = |one: &[String], other: &[String]| {
-        let all = tale.writes().map(|(_, what, _)| what.label());
-        Vec::from_iter(all.filter(|it| one.contains(it) && !other.contains(it)))
+    let difference = |left: &[String], right: &[String]| {
+        let orders = story.writes().map(|write| write.datum.label());
+        Vec::from_iter(orders.filter(|order| left.contains(order) && !right.contains(order)))
     };
-    Some([
-        only_in(&before, &[]),
-        only_in(&before, &after),
-        only_in(&after, &before),
-    ])
+    Some(CatchUp {
+        had: difference(&before, &[]),
+        drops: difference(&before, &after),
+        gets: difference(&after, &before),
+    })
 }
 
 /// A ring around each of these orders, at the leader that took it.
-fn rings(tale: &Tale, goods: &[String], is_good: bool) -> Vec<CellMark> {
-    let meant = tale
-        .writes()
-        .filter(|(_, what, _)| goods.contains(&what.label()));
-    Vec::from_iter(meant.map(|(step, _, at)| CellMark::ring(step, at, is_good)))
+fn rings(story: &Story, products: &[String], is_good: bool) -> Vec<CellMark> {
+    let writes = story.writes();
+    let marked = writes.filter(|write| products.contains(&write.datum.label()));
+    Vec::from_iter(marked.map(|write| CellMark::ring(write.step, write.origin, is_good)))
 }
 
-fn follower(shared: &mut Dice, dice: &mut Dice) -> Option<Solved> {
-    let (goods, copy) = (shared.some_of(&GOODS, 5), shared.between(1, 2));
-    let mut counts = [dice.between(3, goods.len()); 2];
-    counts[copy - 1] = dice.between(1, 4);
-    let mut steps = orders(&goods, &counts);
-    let fault = match dice.below(4) {
-        0 => TaleStep::Break { copy },
-        _ => TaleStep::Crash { copy },
+/// A follower fails while it is behind, and restarts.
+fn follower(shared: &mut Rng, rng: &mut Rng) -> Option<Solved> {
+    let (products, copy) = (shared.sample(&PRODUCTS, 5), shared.between(1, 2));
+    // How many orders each of the two followers gets.
+    let mut counts = [rng.between(3, products.len()); 2];
+    counts[copy - 1] = rng.between(1, 4);
+    let mut steps = orders(&products, &counts);
+    let fault = match rng.below(4) {
+        0 => Step::Break { copy },
+        _ => Step::Crash { copy },
     };
-    let is_empty = fault == TaleStep::Break { copy };
-    steps.insert(dice.between(counts[copy - 1], 4), fault);
-    steps.push(TaleStep::Restart { copy });
-    let tale = Tale::new(&LEADER_AND_FOLLOWERS[..3], TaleRule::Async, steps);
-    let ([had, _, gets], name) = (changes(&tale, copy)?, tale.shown_name(copy));
-    let position = if is_empty {
+    let lost_disk = fault == Step::Break { copy };
+    steps.insert(rng.between(counts[copy - 1], 4), fault);
+    steps.push(Step::Restart { copy });
+    let story = Story::new(&LEADER_AND_FOLLOWERS[..3], Rule::Async, steps);
+    let CatchUp { had, gets, .. } = catch_up(&story, copy)?;
+    let name = story.display_name(copy);
+    let why_position = if lost_disk {
         tr!("{name} has lost its data, so it is at position 0.")
     } else {
         tr!(
             "{name} still has {products} on its disk, so it is at position {position}.",
-            products = some(&had),
+            products = item_list(&had),
             position = had.len()
         )
     };
+    let products = item_list(&gets);
     Some(Solved {
         given: sentences(&[
             tr(GIVEN),
             tr!("A crash leaves its disk as it is. If it breaks, it comes back empty."),
         ]),
-        answer: as_choice(&gets),
-        why: vec![
-            position,
-            tr!(
-                "It gets the rest of the log: {products}.",
-                products = some(&gets)
-            ),
+        answer: items_choice(&gets),
+        reasons: vec![
+            why_position,
+            tr!("It gets the rest of the log: {products}."),
         ],
-        marks: rings(&tale, &gets, true),
+        marks: rings(&story, &gets, true),
         lesson: Paragraph::AskForTheRest,
-        tale,
+        story,
     })
 }
 
-fn old_leader(shared: &mut Dice, dice: &mut Dice) -> Option<Solved> {
-    let goods = shared.some_of(&GOODS, 5);
-    let (early, late) = goods.split_at(shared.between(3, 4));
-    let (new, most) = (dice.between(1, 2), dice.between(0, early.len()));
-    let mut counts = [dice.between(0, most); 2];
-    counts[new - 1] = most;
+/// The leader crashes, the follower with the most orders takes over, and the old leader restarts.
+fn old_leader(shared: &mut Rng, rng: &mut Rng) -> Option<Solved> {
+    let products = shared.sample(&PRODUCTS, 5);
+    let (early, late) = products.split_at(shared.between(3, 4));
+    let (new, count_max) = (rng.between(1, 2), rng.between(0, early.len()));
+    let mut counts = [rng.between(0, count_max); 2];
+    counts[new - 1] = count_max;
     let mut steps = orders(early, &counts);
-    steps.extend([
-        TaleStep::Crash { copy: 0 },
-        TaleStep::Takeover { copy: new },
-    ]);
-    for (item, who) in late
-        .iter()
-        .zip(&CLIENTS[early.len()..])
-        .take(dice.between(0, 3))
-    {
-        steps.push(TaleStep::write(who, Datum::Order(item), new, vec![3 - new]));
+    steps.extend([Step::Crash { copy: 0 }, Step::Takeover { copy: new }]);
+    let late_orders = late.iter().zip(&CLIENTS[early.len()..]);
+    let follower = 3 - new;
+    for (item, who) in late_orders.take(rng.between(0, 3)) {
+        steps.push(Step::write(who, Datum::Order(item), new, vec![follower]));
     }
-    steps.push(TaleStep::Restart { copy: 0 });
-    let tale = Tale::new(&LEADER_AND_FOLLOWERS[..3], TaleRule::Async, steps);
-    let ([_, drops, gets], name) = (changes(&tale, 0)?, tale.shown_name(new));
-    let dropped = match &drops[..] {
+    steps.push(Step::Restart { copy: 0 });
+    let story = Story::new(&LEADER_AND_FOLLOWERS[..3], Rule::Async, steps);
+    let CatchUp { drops, gets, .. } = catch_up(&story, 0)?;
+    let name = story.display_name(new);
+    let why_drops = match &drops[..] {
         [] => tr!("{name} has all that L had, so L drops nothing."),
         drops => trn!(
             drops.len(),
             "{name} never got {products}, so L must drop that.",
             "{name} never got {products}, so L must drop that.",
-            products = some(drops)
+            products = item_list(drops)
         ),
     };
-    let got = match &gets[..] {
+    let why_gets = match &gets[..] {
         [] => tr!("{name} has taken no order since, so L gets nothing."),
         gets => trn!(
             gets.len(),
             "L gets {products}, which {name} took while L was down.",
             "L gets {products}, which {name} took while L was down.",
-            products = some(gets)
+            products = item_list(gets)
         ),
     };
     let answer = sentences(&[
         match &drops[..] {
             [] => tr!(context: "what a copy does when it is back", "Drops nothing.").to_owned(),
             drops => {
-                tr!(context: "what a copy does when it is back", "Drops {products}.", products = some(drops))
+                tr!(context: "what a copy does when it is back", "Drops {products}.", products = item_list(drops))
             }
         },
         match &gets[..] {
             [] => tr!(context: "what a copy does when it is back", "Gets nothing").to_owned(),
             gets => {
-                tr!(context: "what a copy does when it is back", "Gets {products}", products = some(gets))
+                tr!(context: "what a copy does when it is back", "Gets {products}", products = item_list(gets))
             }
         },
     ]);
-    let mut marks = rings(&tale, &drops, false);
-    marks.extend(rings(&tale, &gets, true));
+    let mut marks = rings(&story, &drops, false);
+    marks.extend(rings(&story, &gets, true));
     Some(Solved {
         given: sentences(&[tr(GIVEN), tr!("L comes back as a follower, with its disk.")]),
         answer,
-        why: vec![dropped, got],
+        reasons: vec![why_drops, why_gets],
         marks,
         lesson: Paragraph::TheOldLeaderComesBack,
-        tale,
+        story,
     })
 }

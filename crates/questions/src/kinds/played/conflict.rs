@@ -1,52 +1,53 @@
-//! What stays when several leaders take writes to the same data?
+//! Questions about multi-leader conflicts: what stays under last write wins, with siblings, and with a merged cart?
+//! `shared` draws what the four stories behind the choices have in common, and `rng` draws the rest.
 
 use text::language::listed;
 use text::{msg, tr};
 
-use super::replay::TaleRun;
-use super::tale::{Datum, SECONDS_APART, SKEW_SECONDS, START_SECOND, Tale, TaleRule, TaleStep};
-use super::{CellMark, DIGITS, QuestionForm, QuestionSubject, Solved, as_choice, shown_item};
+use super::replay::StoryRun;
+use super::story::{Datum, Rule, SECONDS_APART, SKEW_SECONDS, START_SECOND, Step, Story, Write};
+use super::{CellMark, DIGITS, QuestionForm, QuestionSubject, Solved, display_item, items_choice};
 use crate::Paragraph;
-use crate::dice::Dice;
 use crate::kinds::term;
+use crate::rng::Rng;
 
 const LEADERS: [&str; 3] = [
     msg!(context: "name of a person or a city", "New York"),
     msg!(context: "name of a person or a city", "Tokyo"),
     msg!(context: "name of a person or a city", "Paris"),
 ];
-/// The person at each leader.
-const LOCALS: [&str; 3] = [
+/// The client of each leader.
+const CLIENTS: [&str; 3] = [
     msg!(context: "name of a person or a city", "Nora"),
     msg!(context: "name of a person or a city", "Taro"),
     msg!(context: "name of a person or a city", "Paul"),
 ];
 const WRITES: usize = 4;
-/// What can be in the cart. It starts with the first two.
+/// The items that can be in the cart. It starts with the first two.
 const CART: [&str; 3] = ["tea", "jam", "egg"];
 
 pub const SUBJECT: QuestionSubject = QuestionSubject {
     forms: &[
         QuestionForm {
-            ask: msg!("Which value stays in the end?"),
+            prompt: msg!("Which value stays in the end?"),
             weight: 1,
-            choices: Some(|shared| {
+            fixed_choices: Some(|shared| {
                 let numbers = numbers(shared);
-                std::array::from_fn(|place| numbers[place].label())
+                std::array::from_fn(|index| numbers[index].label())
             }),
-            draw: last_write,
+            generate: last_write,
         },
         QuestionForm {
-            ask: msg!("Which values stay in the end?"),
+            prompt: msg!("Which values stay in the end?"),
             weight: 1,
-            choices: None,
-            draw: siblings,
+            fixed_choices: None,
+            generate: siblings,
         },
         QuestionForm {
-            ask: msg!("What is in the cart in the end?"),
+            prompt: msg!("What is in the cart in the end?"),
             weight: 1,
-            choices: None,
-            draw: merged,
+            fixed_choices: None,
+            generate: merged,
         },
     ],
     terms: &[
@@ -75,112 +76,110 @@ pub const SUBJECT: QuestionSubject = QuestionSubject {
     ],
 };
 
-/// Writes at random leaders. A leader's writes reach another leader in their order.
-fn story(count: usize, rule: TaleRule, data: &[Datum], dice: &mut Dice) -> Tale {
+/// Writes at random ones of `count` leaders, and then a full exchange. Once a link is late, it stays late, so it keeps its order.
+fn random_story(count: usize, rule: Rule, data: &[Datum], rng: &mut Rng) -> Story {
     let mut is_late = [[false; LEADERS.len()]; LEADERS.len()];
-    let writes = data.iter().map(|what| {
-        let at = dice.below(count);
+    let writes = data.iter().map(|datum| {
+        let from = rng.below(count);
         let reaches = (0..count).filter(|to| {
-            is_late[at][*to] |= dice.below(2) == 0;
-            *to != at && !is_late[at][*to]
+            is_late[from][*to] |= rng.below(2) == 0;
+            *to != from && !is_late[from][*to]
         });
-        TaleStep::write(LOCALS[at], *what, at, reaches.collect())
+        Step::write(CLIENTS[from], *datum, from, reaches.collect())
     });
-    Tale::new(
-        &LEADERS[..count],
-        rule,
-        writes.chain([TaleStep::Exchange]).collect(),
-    )
+    let steps = writes.chain([Step::Exchange]).collect();
+    Story::new(&LEADERS[..count], rule, steps)
 }
 
-fn numbers(shared: &mut Dice) -> Vec<Datum> {
-    shared
-        .some_of(&DIGITS, WRITES)
-        .into_iter()
-        .map(Datum::Number)
-        .collect()
+fn numbers(shared: &mut Rng) -> Vec<Datum> {
+    let digits = shared.sample(&DIGITS, WRITES);
+    digits.into_iter().map(Datum::Number).collect()
 }
 
-/// What all leaders hold in the end, in this order. `None` if they differ.
-fn agreed(tale: &Tale, order: &[String]) -> Option<Vec<String>> {
-    let holdings = TaleRun::of(tale)?.holdings();
-    let mut each = holdings
-        .iter()
-        .map(|held| Vec::from_iter(order.iter().filter(|it| held.contains(it)).cloned()));
-    let first = each.next()?;
-    each.all(|it| it == first).then_some(first)
+/// The `candidates` that all leaders hold in the end. `None` if the leaders differ.
+fn agreed(story: &Story, candidates: &[String]) -> Option<Vec<String>> {
+    let mut by_leader = StoryRun::new(story)?.holdings().into_iter().map(|held| {
+        let kept = candidates.iter().filter(|value| held.contains(value));
+        Vec::from_iter(kept.cloned())
+    });
+    let first = by_leader.next()?;
+    by_leader.all(|kept| kept == first).then_some(first)
 }
 
-fn labels(tale: &Tale) -> Vec<String> {
-    Vec::from_iter(tale.writes().map(|(_, what, _)| what.label()))
+fn labels(story: &Story) -> Vec<String> {
+    Vec::from_iter(story.writes().map(|write| write.datum.label()))
 }
 
 /// A ring around each write, which says whether it stays, and the result at each leader.
-fn marks(tale: &Tale, kept: &[String]) -> Vec<CellMark> {
-    let writes = tale
+fn marks(story: &Story, kept: &[String]) -> Vec<CellMark> {
+    let is_kept = |write: &Write| kept.contains(&write.datum.label());
+    let ring = |write: Write| CellMark::ring(write.step, write.origin, is_kept(&write));
+    story
         .writes()
-        .map(|(step, what, at)| CellMark::ring(step, at, kept.contains(&what.label())));
-    writes.chain(results(tale, kept)).collect()
+        .map(ring)
+        .chain(outcome(story, kept))
+        .collect()
 }
 
-fn results(tale: &Tale, kept: &[String]) -> impl Iterator<Item = CellMark> {
-    let words = if kept.is_empty() {
+/// The final values at each leader, in the last row.
+fn outcome(story: &Story, kept: &[String]) -> impl Iterator<Item = CellMark> {
+    let text = if kept.is_empty() {
         tr!(context: "a shopping cart, one short word", "empty").to_owned()
     } else {
-        Vec::from_iter(kept.iter().map(|it| shown_item(it))).join(" ")
+        Vec::from_iter(kept.iter().map(|value| display_item(value))).join(" ")
     };
-    (0..tale.copies.len()).map(move |copy| CellMark::ring(WRITES, copy, true).saying(&words))
+    (0..story.copies.len()).map(move |copy| CellMark::ring(WRITES, copy, true).with_text(&text))
 }
 
-fn last_write(shared: &mut Dice, dice: &mut Dice) -> Option<Solved> {
-    let mut tale = story(3, TaleRule::LastWriteWins, &numbers(shared), dice);
-    tale.clocks = dice.some_of(&[-SKEW_SECONDS, 0, 0, SKEW_SECONDS], 3);
-    let kept = agreed(&tale, &labels(&tale))?;
-    let stamps = tale.writes().map(|(step, what, at)| {
-        let stamp = (START_SECOND + step * SECONDS_APART) as i32 + tale.clocks[at];
-        tr!("{stamp} s (value {value})", value = what.shown())
+fn last_write(shared: &mut Rng, rng: &mut Rng) -> Option<Solved> {
+    let mut story = random_story(3, Rule::LastWriteWins, &numbers(shared), rng);
+    story.clocks = rng.sample(&[-SKEW_SECONDS, 0, 0, SKEW_SECONDS], 3);
+    let kept = agreed(&story, &labels(&story))?;
+    let stamps = story.writes().map(|write| {
+        let stamp = (START_SECOND + write.step * SECONDS_APART) as i32 + story.clocks[write.origin];
+        tr!(
+            "{stamp} s (value {value})",
+            value = write.datum.display_label()
+        )
     });
     Some(Solved {
         given: tr!("Three leaders take writes to one value, and the last write wins. The times at the left are true. Each leader uses its own clock.").to_owned(),
-        why: vec![
+        reasons: vec![
             tr!("The timestamps are {stamps}.", stamps = listed(&Vec::from_iter(stamps))),
             tr!("The value {value} has the highest one, so the others are dropped.", value = kept.first()?),
         ],
         answer: kept.concat(),
-        marks: marks(&tale, &kept),
+        marks: marks(&story, &kept),
         lesson: Paragraph::WhichWriteIsTheLast,
-        tale,
+        story,
     })
 }
 
-fn siblings(shared: &mut Dice, dice: &mut Dice) -> Option<Solved> {
-    let tale = story(3, TaleRule::Siblings, &numbers(shared), dice);
-    let kept = agreed(&tale, &labels(&tale))?;
-    let why = tale.writes().map(|(step, what, _)| {
-        let what = what.label();
-        let next = tale
-            .writes()
-            .find(|(later, _, at)| *later > step && tale.reached(step, step).contains(at));
-        match next.filter(|_| !kept.contains(&what)) {
-            Some((_, new, at)) => tr!(
-                "{leader} already has {what}, so {newer} replaces it.",
-                leader = tale.shown_name(at),
-                newer = new.shown()
-            ),
-            None => tr!("No later writer has seen {what}, so it stays."),
+fn siblings(shared: &mut Rng, rng: &mut Rng) -> Option<Solved> {
+    let story = random_story(3, Rule::Siblings, &numbers(shared), rng);
+    let kept = agreed(&story, &labels(&story))?;
+    let why = story.writes().map(|write| {
+        let (what, reached) = (write.datum.label(), story.reached(write.step, write.step));
+        let replaces = |next: &Write| next.step > write.step && reached.contains(&next.origin);
+        match story.writes().find(replaces) {
+            Some(next) if !kept.contains(&what) => {
+                let (leader, newer) = (story.display_name(next.origin), next.datum.display_label());
+                tr!("{leader} already has {what}, so {newer} replaces it.")
+            }
+            _ => tr!("No later writer has seen {what}, so it stays."),
         }
     });
     Some(Solved {
         given: tr!("Three leaders take writes to one value, and keep siblings. A write replaces only the values that its leader has at that moment.").to_owned(),
-        answer: as_choice(&kept),
-        why: why.collect(),
-        marks: marks(&tale, &kept),
+        answer: items_choice(&kept),
+        reasons: why.collect(),
+        marks: marks(&story, &kept),
         lesson: Paragraph::ChooseARule,
-        tale,
+        story,
     })
 }
 
-fn merged(_: &mut Dice, dice: &mut Dice) -> Option<Solved> {
+fn merged(_: &mut Rng, rng: &mut Rng) -> Option<Solved> {
     let changes = [
         Datum::Removal("tea"),
         Datum::Addition("tea"),
@@ -189,40 +188,41 @@ fn merged(_: &mut Dice, dice: &mut Dice) -> Option<Solved> {
         Datum::Addition("egg"),
         Datum::Removal("egg"),
     ];
-    let data = dice.some_of(&changes, WRITES);
-    let step_of = |what| data.iter().position(|it| *it == what);
+    let data = rng.sample(&changes, WRITES);
+    let step_of = |change| data.iter().position(|datum| *datum == change);
     // Nobody removes what was never there.
     if step_of(Datum::Removal("egg"))
         .is_some_and(|step| !data[..step].contains(&Datum::Addition("egg")))
     {
         return None;
     }
-    let tale = story(2, TaleRule::Merge, &data, dice);
-    if (0..2).any(|leader| tale.writes().all(|(.., at)| at == leader)) {
+    let story = random_story(2, Rule::Merge, &data, rng);
+    if (0..2).any(|leader| story.writes().all(|write| write.origin == leader)) {
         return None;
     }
-    let kept = agreed(&tale, &CART.map(String::from))?;
+    let kept = agreed(&story, &CART.map(String::from))?;
     let why = CART.into_iter().filter_map(|item| {
         let steps = [Datum::Addition(item), Datum::Removal(item)]
-            .map(|it| step_of(it).map(|step| step + 1));
-        let product = shown_item(item);
-Some(match (kept.iter().any(|it| it == item), steps) {
-            (true, [Some(added), Some(removed)]) => {
+            .map(|change| step_of(change).map(|step| step + 1));
+        let product = display_item(item);
+        let is_kept = kept.iter().any(|label| label == item);
+        Some(match steps {
+            [Some(added), Some(removed)] if is_kept => {
                 tr!("The leader in step {removed} had not seen the {product} of step {added}, so that {product} stays.")
             }
-            (true, _) => tr!("Nobody removes {product}."),
-            (false, [_, Some(removed)]) => {
+            _ if is_kept => tr!("Nobody removes {product}."),
+            [_, Some(removed)] => {
                 tr!("Step {removed} removes {product}, and no new {product} is added after it or elsewhere.")
             }
-            (false, _) => return None,
+            _ => return None,
         })
     });
     Some(Solved {
         given: tr!("The cart starts with tea and jam, and two leaders merge their changes. A removal takes out only what its leader has seen. If an item is added again, that is new.").to_owned(),
-        answer: as_choice(&kept),
-        why: why.collect(),
-        marks: results(&tale, &kept).collect(),
+        answer: items_choice(&kept),
+        reasons: why.collect(),
+        marks: outcome(&story, &kept).collect(),
         lesson: Paragraph::MergeTheWrites,
-        tale,
+        story,
     })
 }

@@ -1,25 +1,21 @@
-//! When is a write acknowledged, and is it safe then?
+//! Questions about acknowledgement: when does a client hear “done” for an order, and does the order survive failures?
+//! `shared` draws what the four stories behind the choices have in common, and `rng` draws the rest. Copy 0 is the leader.
 
 use text::language::{listed, sentences, tr_in};
 use text::{msg, tr, trn};
 
-use super::replay::TaleRun;
-use super::tale::{Datum, Tale, TaleRule, TaleStep};
+use super::replay::StoryRun;
+use super::story::{Datum, Rule, Step, Story};
 use super::{
-    ACKNOWLEDGED, ASYNCHRONOUS, BREAKS, CRASHES, CellMark, GOODS, LEADER, LEADER_AND_FOLLOWERS,
-    QuestionForm, QuestionSubject, SEMI_SYNCHRONOUS, Solved, some_copies,
+    ACKNOWLEDGED, ASYNCHRONOUS, BREAKS, CRASHES, CellMark, LEADER, LEADER_AND_FOLLOWERS, PRODUCTS,
+    QuestionForm, QuestionSubject, SEMI_SYNCHRONOUS, Solved, sample_copies,
 };
 use crate::Paragraph;
-use crate::dice::Dice;
 use crate::kinds::term;
+use crate::rng::Rng;
 
-const RULES: [TaleRule; 4] = [
-    TaleRule::Async,
-    TaleRule::SemiSync,
-    TaleRule::Majority,
-    TaleRule::Sync,
-];
-const FATES: [&str; 4] = [
+const RULES: [Rule; 4] = [Rule::Async, Rule::SemiSync, Rule::Majority, Rule::Sync];
+const OUTCOMES: [&str; 4] = [
     msg!(context: "what happens to an order in a shop", "Acknowledged, and survives"),
     msg!(context: "what happens to an order in a shop", "Acknowledged, but lost"),
     msg!(context: "what happens to an order in a shop", "Not acknowledged, but survives"),
@@ -29,16 +25,16 @@ const FATES: [&str; 4] = [
 pub const SUBJECT: QuestionSubject = QuestionSubject {
     forms: &[
         QuestionForm {
-            ask: msg!("When does Alice hear “done”?"),
+            prompt: msg!("When does Alice hear “done”?"),
             weight: 1,
-            choices: None,
-            draw: moment,
+            fixed_choices: None,
+            generate: ack_time,
         },
         QuestionForm {
-            ask: msg!("What happens to Alice’s order?"),
+            prompt: msg!("What happens to Alice’s order?"),
             weight: 1,
-            choices: Some(|_| std::array::from_fn(fate_in_words)),
-            draw: fate,
+            fixed_choices: Some(|_| std::array::from_fn(outcome_text)),
+            generate: order_outcome,
         },
     ],
     terms: &[
@@ -65,36 +61,42 @@ pub const SUBJECT: QuestionSubject = QuestionSubject {
     ],
 };
 
-/// How a question names a rule for “done”, what the rule says, and where that is taught.
-pub(super) fn rule_in_words(rule: TaleRule) -> (&'static str, &'static str, Paragraph) {
+/// The texts about a rule for acknowledging a write.
+pub(super) struct RuleText {
+    pub name: &'static str,
+    waits_for: &'static str,
+    lesson: Paragraph,
+}
+
+pub(super) fn rule_text(rule: Rule) -> RuleText {
     match rule {
-        TaleRule::SemiSync => (
-            tr!("Replication is semi-synchronous."),
-            tr!("The leader waits for one follower."),
-            Paragraph::WaitForOne,
-        ),
-        TaleRule::Majority => (
-            tr!("The leader waits for a quorum (majority)."),
-            tr!("The leader waits for more than half of all machines, itself included."),
-            Paragraph::WaitForAMajority,
-        ),
-        TaleRule::Sync => (
-            tr!("Replication is synchronous."),
-            tr!("The leader waits for all followers."),
-            Paragraph::WaitForEverybody,
-        ),
-        _ => (
-            tr!("Replication is asynchronous."),
-            tr!("The leader waits for nobody."),
-            Paragraph::TheLeaderBreaks,
-        ),
+        Rule::SemiSync => RuleText {
+            name: tr!("Replication is semi-synchronous."),
+            waits_for: tr!("The leader waits for one follower."),
+            lesson: Paragraph::WaitForOne,
+        },
+        Rule::Majority => RuleText {
+            name: tr!("The leader waits for a quorum (majority)."),
+            waits_for: tr!("The leader waits for more than half of all machines, itself included."),
+            lesson: Paragraph::WaitForAMajority,
+        },
+        Rule::Sync => RuleText {
+            name: tr!("Replication is synchronous."),
+            waits_for: tr!("The leader waits for all followers."),
+            lesson: Paragraph::WaitForEverybody,
+        },
+        _ => RuleText {
+            name: tr!("Replication is asynchronous."),
+            waits_for: tr!("The leader waits for nobody."),
+            lesson: Paragraph::TheLeaderBreaks,
+        },
     }
 }
 
-/// Who has the write of the first step after this one.
-fn spread(tale: &Tale, step: usize) -> String {
-    let reached = tale.shown_names(&tale.reached(0, step));
-    let (count, all) = (reached.len(), tale.copies.len());
+/// Describes which machines have the order after this step.
+fn describe_holders(story: &Story, step: usize) -> String {
+    let reached = story.display_names(&story.reached(0, step));
+    let (count, all) = (reached.len(), story.copies.len());
     trn!(
         all,
         "{count} of {all} machine ({names})",
@@ -103,98 +105,86 @@ fn spread(tale: &Tale, step: usize) -> String {
     )
 }
 
-fn moment(shared: &mut Dice, dice: &mut Dice) -> Option<Solved> {
-    let (count, item) = (shared.between(4, 5), shared.one_of(&GOODS));
-    let mut steps = vec![TaleStep::write("Alice", Datum::Order(item), 0, Vec::new())];
-    for copy in dice.some_of(&Vec::from_iter(1..count), count - 1) {
-        steps.push(match dice.below(4) {
-            0 => TaleStep::Crash { copy },
-            _ => TaleStep::Arrival { write: 0, copy },
+fn ack_time(shared: &mut Rng, rng: &mut Rng) -> Option<Solved> {
+    let (count, item) = (shared.between(4, 5), shared.choose(&PRODUCTS));
+    let mut steps = vec![Step::write("Alice", Datum::Order(item), 0, Vec::new())];
+    for copy in rng.sample(&Vec::from_iter(1..count), count - 1) {
+        steps.push(match rng.below(4) {
+            0 => Step::Crash { copy },
+            _ => Step::Arrival { write: 0, copy },
         });
     }
-    let tale = Tale::new(&LEADER_AND_FOLLOWERS[..count], dice.one_of(&RULES), steps);
-    let (given, waits, lesson) = rule_in_words(tale.rule);
-    let step = TaleRun::of(&tale)?.acknowledged(0);
-    let (answer, why) = match step {
-        Some(step) => (
-            tr!("After step {number}", number = step + 1),
-            tr!(
-                "After step {number}, the order is on {machines}.",
-                number = step + 1,
-                machines = spread(&tale, step)
-            ),
-        ),
-        None => (
-            tr!(context: "when does she hear “done”", "Never").to_owned(),
-            tr!(
-                "But the order reaches only {machines}.",
-                machines = spread(&tale, count)
-            ),
-        ),
+    let story = Story::new(&LEADER_AND_FOLLOWERS[..count], rng.choose(&RULES), steps);
+    let rule = rule_text(story.rule);
+    let step = StoryRun::new(&story)?.acknowledged(0);
+    let (answer, why) = if let Some(step) = step {
+        let (number, machines) = (step + 1, describe_holders(&story, step));
+        let why = tr!("After step {number}, the order is on {machines}.");
+        (tr!("After step {number}"), why)
+    } else {
+        let machines = describe_holders(&story, count);
+        let never = tr!(context: "when does she hear “done”", "Never").to_owned();
+        (never, tr!("But the order reaches only {machines}."))
     };
-    let marks = step
-        .into_iter()
-        .flat_map(|step| (0..count).map(move |copy| CellMark::ring(step, copy, true)));
+    let row = |step| (0..count).map(move |copy| CellMark::ring(step, copy, true));
+    let marks = step.into_iter().flat_map(row);
     Some(Solved {
         given: sentences(&[
-            given,
+            rule.name,
             tr!("A follower confirms a write as soon as it has it. No machine comes back."),
         ]),
         answer,
-        why: vec![waits.to_owned(), why],
+        reasons: vec![rule.waits_for.to_owned(), why],
         marks: marks.collect(),
-        lesson,
-        tale,
+        lesson: rule.lesson,
+        story,
     })
 }
 
-fn fate_in_words(place: usize) -> String {
-    tr_in("what happens to an order in a shop", FATES[place]).to_owned()
+fn outcome_text(index: usize) -> String {
+    tr_in("what happens to an order in a shop", OUTCOMES[index]).to_owned()
 }
 
-fn fate(_: &mut Dice, dice: &mut Dice) -> Option<Solved> {
-    let (count, item) = (dice.between(3, 5), dice.one_of(&GOODS));
+fn order_outcome(_: &mut Rng, rng: &mut Rng) -> Option<Solved> {
+    let (count, item) = (rng.between(3, 5), rng.choose(&PRODUCTS));
     let followers = Vec::from_iter(1..count);
-    let mut steps = vec![TaleStep::write("Alice", Datum::Order(item), 0, Vec::new())];
-    let reached = some_copies(dice, &followers, 0, 3);
-    steps.extend(
-        reached
-            .into_iter()
-            .map(|copy| TaleStep::Arrival { write: 0, copy }),
-    );
-    let broken = [0]
-        .into_iter()
-        .chain(some_copies(dice, &followers, 0, (count - 2).min(2)));
-    steps.extend(broken.map(|copy| TaleStep::Break { copy }));
-    let tale = Tale::new(&LEADER_AND_FOLLOWERS[..count], dice.one_of(&RULES), steps);
-    let (given, waits, lesson) = rule_in_words(tale.rule);
-    let run = TaleRun::of(&tale)?;
+    let mut steps = vec![Step::write("Alice", Datum::Order(item), 0, Vec::new())];
+    for copy in sample_copies(rng, &followers, 0, 3) {
+        steps.push(Step::Arrival { write: 0, copy });
+    }
+    steps.push(Step::Break { copy: 0 });
+    for copy in sample_copies(rng, &followers, 0, (count - 2).min(2)) {
+        steps.push(Step::Break { copy });
+    }
+    let story = Story::new(&LEADER_AND_FOLLOWERS[..count], rng.choose(&RULES), steps);
+    let rule = rule_text(story.rule);
+    let run = StoryRun::new(&story)?;
     let (is_done, holders) = (run.acknowledged(0).is_some(), run.holders(item));
-    let machines = spread(&tale, tale.steps.len());
-    let heard = if is_done {
+    let machines = describe_holders(&story, story.steps.len());
+    let why_acked = if is_done {
         tr!("The order reaches {machines}, so Alice hears “done”.")
     } else {
         tr!("The order reaches only {machines}, so Alice never hears “done”.")
     };
-    let left = match &holders[..] {
+    let why_survives = match &holders[..] {
         [] => tr!("Every machine that has it breaks.").to_owned(),
         holders => tr!(
             "It survives on {machines}.",
-            machines = listed(&tale.shown_names(holders))
+            machines = listed(&story.display_names(holders))
         ),
     };
-    let cells = (0..tale.steps.len()).flat_map(|step| (0..count).map(move |copy| (step, copy)));
+    let cells = (0..story.steps.len()).flat_map(|step| (0..count).map(move |copy| (step, copy)));
     Some(Solved {
         given: sentences(&[
-            given,
+            rule.name,
             tr!("A follower confirms a write as soon as it has it. No other message arrives."),
         ]),
-        answer: fate_in_words(2 * usize::from(!is_done) + usize::from(holders.is_empty())),
-        why: vec![waits.to_owned(), heard, left],
+        answer: outcome_text(2 * usize::from(!is_done) + usize::from(holders.is_empty())),
+        reasons: vec![rule.waits_for.to_owned(), why_acked, why_survives],
         marks: Vec::from_iter(
             cells.map(|(step, copy)| CellMark::ring(step, copy, holders.contains(&copy))),
         ),
-        lesson,
-        tale,
+        lesson: rule.lesson,
+        story,
     })
 }

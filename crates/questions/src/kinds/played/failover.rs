@@ -1,20 +1,21 @@
-//! Who takes over when the leader fails, what is lost, and what if the old leader is still alive?
+//! Questions about failover: who takes over when the leader fails, what is lost, and what if the old leader is still alive?
+//! `shared` draws what the four stories behind the choices have in common, and `rng` draws the rest. Copy 0 is the first leader, L.
 
 use text::language::{listed, sentences, tr_in};
 use text::{msg, tr, trn};
 
-use super::done::rule_in_words;
-use super::replay::TaleRun;
-use super::tale::{Datum, Tale, TaleRule, TaleStep};
+use super::done::rule_text;
+use super::replay::StoryRun;
+use super::story::{Datum, Rule, Step, Story};
 use super::{
-    ACKNOWLEDGED, ASYNCHRONOUS, CLIENTS, CRASHES, CellMark, GOODS, LEADER, LEADER_AND_FOLLOWERS,
-    QuestionForm, QuestionSubject, SEMI_SYNCHRONOUS, Solved, some,
+    ACKNOWLEDGED, ASYNCHRONOUS, CLIENTS, CRASHES, CellMark, LEADER, LEADER_AND_FOLLOWERS, PRODUCTS,
+    QuestionForm, QuestionSubject, SEMI_SYNCHRONOUS, Solved, item_list,
 };
-use crate::dice::Dice;
-use crate::kinds::{shown_name, term};
+use crate::kinds::{display_name, term};
+use crate::rng::Rng;
 use crate::{DefinedTerm, Paragraph};
 
-const HEARERS: [&str; 4] = [
+const WHO_IS_ACKED: [&str; 4] = [
     msg!(context: "who hears “done”", "Both"),
     msg!(context: "who hears “done”", "Only Alice"),
     msg!(context: "who hears “done”", "Only Bob"),
@@ -29,7 +30,7 @@ pub const BY_VOTE: QuestionSubject = QuestionSubject {
     )),
 };
 
-/// Versions 1 and 2: a manager chooses it.
+/// In versions 1 and 2, a manager chooses the new leader.
 pub const BY_MANAGER: QuestionSubject = QuestionSubject {
     forms: &forms::<false>(),
     terms: &terms(msg!(
@@ -40,17 +41,17 @@ pub const BY_MANAGER: QuestionSubject = QuestionSubject {
 const fn forms<const HAS_VOTES: bool>() -> [QuestionForm; 2] {
     [
         QuestionForm {
-            ask: msg!("Who takes over, and which acknowledged orders are lost?"),
-            // It has more to vary than the other form.
+            prompt: msg!("Who takes over, and which acknowledged orders are lost?"),
+            // This form has more variations than the other.
             weight: 2,
-            choices: None,
-            draw: if HAS_VOTES { election } else { appointment },
+            fixed_choices: None,
+            generate: if HAS_VOTES { election } else { appointment },
         },
         QuestionForm {
-            ask: msg!("Who hears “done”?"),
+            prompt: msg!("Who hears “done”?"),
             weight: 1,
-            choices: Some(|_| std::array::from_fn(hearers)),
-            draw: |_, dice| partition(dice, HAS_VOTES),
+            fixed_choices: Some(|_| std::array::from_fn(who_is_acked)),
+            generate: |_, rng| partition(rng, HAS_VOTES),
         },
     ]
 }
@@ -80,105 +81,91 @@ const fn terms(failover: &'static str) -> [DefinedTerm; 9] {
     ]
 }
 
-/// Orders at the first leader. Each follower gets as many of them as its number says.
-pub(super) fn orders(goods: &[&'static str], counts: &[usize]) -> Vec<TaleStep> {
-    let each = goods
-        .iter()
-        .zip(CLIENTS)
-        .enumerate()
-        .map(|(place, (item, who))| {
-            let reaches = (1..).zip(counts).filter(|(_, count)| place < **count);
-            TaleStep::write(
-                who,
-                Datum::Order(item),
-                0,
-                reaches.map(|(copy, _)| copy).collect(),
-            )
-        });
-    each.collect()
+/// A write at the first leader for each product. Follower `i + 1` gets the first `counts[i]` of these orders.
+pub(super) fn orders(products: &[&'static str], counts: &[usize]) -> Vec<Step> {
+    let steps = products.iter().enumerate().map(|(index, product)| {
+        let reaches = (1..=counts.len()).filter(|copy| index < counts[copy - 1]);
+        Step::write(CLIENTS[index], Datum::Order(product), 0, reaches.collect())
+    });
+    steps.collect()
 }
 
-/// At most a bare majority is up, so a winner needs every vote. With more voters, several followers could win.
-fn election(shared: &mut Dice, dice: &mut Dice) -> Option<Solved> {
-    let goods = shared.some_of(&GOODS, 3);
-    let rule = shared.one_of(&[TaleRule::Async, TaleRule::Async, TaleRule::SemiSync]);
+/// The leader and some followers crash. At most a bare majority is up, so a winner needs every vote. With more voters, several
+/// followers could win.
+fn election(shared: &mut Rng, rng: &mut Rng) -> Option<Solved> {
+    let products = shared.sample(&PRODUCTS, 3);
+    let rule = shared.choose(&[Rule::Async, Rule::Async, Rule::SemiSync]);
     let followers = Vec::from_iter(1..=shared.between(3, 4));
-    let mut counts = Vec::from_iter(followers.iter().map(|_| dice.between(0, goods.len())));
+    let mut counts = Vec::from_iter(followers.iter().map(|_| rng.between(0, products.len())));
     // Three are a majority of four machines, and of five.
-    let up = dice.one_of(&[2, 3, 3, 3]);
-    let voters = dice.some_of(&followers, up);
-    let most = dice.between(1, goods.len());
-    for voter in &voters {
-        counts[voter - 1] = if *voter == voters[0] {
-            most
-        } else {
-            dice.below(most)
-        };
+    let up = rng.choose(&[2, 3, 3, 3]);
+    let voters = rng.sample(&followers, up);
+    let (winner, winner_count) = (voters[0], rng.between(1, products.len()));
+    counts[winner - 1] = winner_count;
+    for voter in &voters[1..] {
+        counts[voter - 1] = rng.below(winner_count);
     }
-    let mut steps = orders(&goods, &counts);
+    let mut steps = orders(&products, &counts);
     let down = followers.iter().filter(|copy| !voters.contains(copy));
-    steps.extend(down.chain([&0]).map(|copy| TaleStep::Crash { copy: *copy }));
-    steps.push(TaleStep::Election);
-    let tale = Tale {
+    steps.extend(down.chain([&0]).map(|copy| Step::Crash { copy: *copy }));
+    steps.push(Step::Election);
+    let story = Story {
         has_votes: true,
-        ..Tale::new(&LEADER_AND_FOLLOWERS[..=followers.len()], rule, steps)
+        ..Story::new(&LEADER_AND_FOLLOWERS[..=followers.len()], rule, steps)
     };
-    succession(tale, &goods)
+    solve_failover(story, &products)
 }
 
-fn appointment(shared: &mut Dice, dice: &mut Dice) -> Option<Solved> {
-    let goods = shared.some_of(&GOODS, 4);
-    let rule = shared.one_of(&[TaleRule::Async, TaleRule::Async, TaleRule::SemiSync]);
+/// The leader and perhaps a follower crash, and a manager chooses the new leader.
+fn appointment(shared: &mut Rng, rng: &mut Rng) -> Option<Solved> {
+    let products = shared.sample(&PRODUCTS, 4);
+    let rule = shared.choose(&[Rule::Async, Rule::Async, Rule::SemiSync]);
     // No two followers have equally many, and usually none has all.
-    let counts = Vec::from_iter(0..=dice.one_of(&[3, 3, 4]));
-    let mut steps = orders(&goods, &dice.some_of(&counts, 3));
-    if rule == TaleRule::SemiSync || shared.below(2) == 0 {
-        steps.push(TaleStep::Crash {
-            copy: dice.between(1, 3),
-        });
+    let counts = Vec::from_iter(0..=rng.choose(&[3, 3, 4]));
+    let mut steps = orders(&products, &rng.sample(&counts, 3));
+    if rule == Rule::SemiSync || shared.below(2) == 0 {
+        let copy = rng.between(1, 3);
+        steps.push(Step::Crash { copy });
     }
-    steps.extend([TaleStep::Crash { copy: 0 }, TaleStep::Election]);
-    let tale = Tale::new(&LEADER_AND_FOLLOWERS[..4], rule, steps);
-    succession(tale, &goods)
+    steps.extend([Step::Crash { copy: 0 }, Step::Election]);
+    let story = Story::new(&LEADER_AND_FOLLOWERS[..4], rule, steps);
+    solve_failover(story, &products)
 }
 
-/// Who leads after the crashes of a story, and which of its orders are lost.
-fn succession(tale: Tale, goods: &[&'static str]) -> Option<Solved> {
-    let run = TaleRun::of(&tale)?;
+/// Simulates a story, and explains who leads after its crashes and which orders are lost.
+fn solve_failover(story: Story, products: &[&'static str]) -> Option<Solved> {
+    let run = StoryRun::new(&story)?;
     let mut given = vec![
-        rule_in_words(tale.rule).0,
+        rule_text(story.rule).name,
         tr!("A follower has only the orders that the picture shows."),
     ];
-    given.extend(
-        tale.has_votes
-            .then(|| tr!("A new leader must win an election.")),
-    );
-    let (given, lesson, all) = (
-        sentences(&given),
-        Paragraph::WhoTakesOver,
-        tale.copies.len(),
-    );
-    let up = (0..all)
-        .filter(|copy| !tale.steps.contains(&TaleStep::Crash { copy: *copy }))
-        .count();
+    if story.has_votes {
+        given.push(tr!("A new leader must win an election."));
+    }
+    let (given, lesson) = (sentences(&given), Paragraph::WhoTakesOver);
+    let all = story.copies.len();
+    let is_up = |copy: &usize| !story.steps.contains(&Step::Crash { copy: *copy });
+    let up = (0..all).filter(is_up).count();
     let Some(leader) = run.new_leader() else {
         // A majority that is still voting when the run ends would elect somebody later.
-        return (tale.has_votes && 2 * up <= all).then(|| Solved {
+        return (story.has_votes && 2 * up <= all).then(|| Solved {
             given,
             answer: tr!("Nobody can take over").to_owned(),
-            why: vec![tr!("Only {up} of {all} machines are up. That is no majority, so nobody wins the election.")],
+            reasons: vec![tr!("Only {up} of {all} machines are up. That is no majority, so nobody wins the election.")],
             marks: Vec::new(),
             lesson,
-            tale,
+            story,
         });
     };
-    let (name, held) = (tale.shown_name(leader), &run.holdings()[leader]);
-    let missing = (0..goods.len()).filter(|step| !held.iter().any(|it| it == goods[*step]));
-    let (lost, open): (Vec<_>, Vec<_>) =
+    let (name, held) = (story.display_name(leader), &run.holdings()[leader]);
+    let missing =
+        (0..products.len()).filter(|step| !held.iter().any(|label| label == products[*step]));
+    let (lost, unacked): (Vec<_>, Vec<_>) =
         missing.partition(|step| run.acknowledged(*step).is_some());
-    let named = |steps: &[usize]| some(&Vec::from_iter(steps.iter().map(|step| goods[*step])));
+    let list =
+        |steps: &[usize]| item_list(&Vec::from_iter(steps.iter().map(|step| products[*step])));
     let mut why = Vec::new();
-    if tale.has_votes {
+    if story.has_votes {
         why.push(tr!("A winner needs {up} of {all} votes, and no machine votes for one that has fewer orders."));
     }
     why.push(tr!(
@@ -190,93 +177,93 @@ fn succession(tale: Tale, goods: &[&'static str]) -> Option<Solved> {
             lost.len(),
             "L said “done” for {products}, which the new leader does not have.",
             "L said “done” for {products}, which the new leader does not have.",
-            products = named(lost)
+            products = list(lost)
         ),
     });
-    if !open.is_empty() {
+    if !unacked.is_empty() {
         why.push(trn!(
-            open.len(),
+            unacked.len(),
             "L never said “done” for {products}, which no follower got.",
             "L never said “done” for {products}, which no follower got.",
-            products = named(&open)
+            products = list(&unacked)
         ));
     }
     let mut marks = Vec::from_iter(lost.iter().map(|step| CellMark::ring(*step, 0, false)));
-    marks.push(leads(tale.steps.len() - 1, leader));
+    marks.push(leader_mark(story.steps.len() - 1, leader));
     Some(Solved {
         given,
-        answer: tr!("{name} leads. Lost: {products}", products = named(&lost)),
-        why,
+        answer: tr!("{name} leads. Lost: {products}", products = list(&lost)),
+        reasons: why,
         marks,
         lesson,
-        tale,
+        story,
     })
 }
 
-fn leads(step: usize, copy: usize) -> CellMark {
+fn leader_mark(step: usize, copy: usize) -> CellMark {
     CellMark::ring(step, copy, true)
-        .saying(tr!(context: "a machine is now the leader, one short word", "leads"))
+        .with_text(tr!(context: "a machine is now the leader, one short word", "leads"))
 }
 
-fn hearers(place: usize) -> String {
-    tr_in("who hears “done”", HEARERS[place]).to_owned()
+fn who_is_acked(index: usize) -> String {
+    tr_in("who hears “done”", WHO_IS_ACKED[index]).to_owned()
 }
 
-fn partition(dice: &mut Dice, has_votes: bool) -> Option<Solved> {
-    let count = dice.between(3, 4);
-    let (before, goods) = (dice.between(1, count - 1), dice.some_of(&GOODS, 2));
-    let new = dice.between(before, count - 1);
+/// The network splits, a copy on the far side tries to take over, and a client on each side sends an order.
+fn partition(rng: &mut Rng, has_votes: bool) -> Option<Solved> {
+    let count = rng.between(3, 4);
+    let (before, products) = (rng.between(1, count - 1), rng.sample(&PRODUCTS, 2));
+    let new = rng.between(before, count - 1);
     let failover = if has_votes {
-        TaleStep::Candidacy { copy: new }
+        Step::Candidacy { copy: new }
     } else {
-        TaleStep::Takeover { copy: new }
+        Step::Takeover { copy: new }
     };
-    let mut steps = vec![TaleStep::Cut { before }, failover];
-    for (place, leader) in [0, new].into_iter().enumerate() {
-        steps.push(TaleStep::write(
-            CLIENTS[place],
-            Datum::Order(goods[place]),
-            leader,
-            Vec::new(),
-        ));
+    let mut steps = vec![Step::Cut { before }, failover];
+    for (index, leader) in [0, new].into_iter().enumerate() {
+        let order = Datum::Order(products[index]);
+        steps.push(Step::write(CLIENTS[index], order, leader, Vec::new()));
     }
-    let has_lease = dice.below(2) == 0;
-    let rule = dice.one_of(&[TaleRule::Async, TaleRule::SemiSync, TaleRule::SemiSync]);
-    let tale = Tale {
+    let has_lease = rng.below(2) == 0;
+    let rule = rng.choose(&[Rule::Async, Rule::SemiSync, Rule::SemiSync]);
+    let story = Story {
         has_lease,
         has_votes,
-        ..Tale::new(&LEADER_AND_FOLLOWERS[..count], rule, steps)
+        ..Story::new(&LEADER_AND_FOLLOWERS[..count], rule, steps)
     };
-    let run = TaleRun::of(&tale)?;
-    let is_elected = has_votes && tale.has_majority_beyond_cut();
-    let heard = [2, 3].map(|step| run.acknowledged(step).is_some());
-    let why = tale
-        .writes()
-        .zip(heard)
-        .zip(CLIENTS)
-        .map(|(((_, what, at), is_done), who)| {
-            let (leader, who) = (tale.shown_name(at), shown_name(who));
-            let others = run.holders(&what.label()).into_iter().filter(|it| *it != at);
-            let followers = listed(&tale.shown_names(&Vec::from_iter(others)));
-            let side = if at < before { before } else { count - before };
-            match (is_done, has_lease, rule) {
-                _ if at == new && has_votes && !is_elected => tr!("{leader} can get only {side} of {all} votes, so it does not lead, and {who} never hears “done”.", all = count),
-                (true, true, _) => trn!(count, "{leader} has {side} of {count} machine on its side, so it has a lease, and {who} hears “done”.", "{leader} has {side} of {count} machines on its side, so it has a lease, and {who} hears “done”."),
-                (false, true, _) => trn!(count, "{leader} has only {side} of {count} machine on its side, so it has no lease, and {who} never hears “done”.", "{leader} has only {side} of {count} machines on its side, so it has no lease, and {who} never hears “done”."),
-                (true, _, TaleRule::Async) => tr!("{leader} waits for nobody, so {who} hears “done”."),
-                (true, ..) => tr!("{leader} reaches {followers}, so {who} hears “done”."),
-                (false, ..) => tr!("{leader} reaches no follower, so {who} never hears “done”."),
-            }
-        });
+    let run = StoryRun::new(&story)?;
+    let is_elected = has_votes && story.has_majority_beyond_cut();
+    let acked = [2, 3].map(|step| run.acknowledged(step).is_some());
+    let writes = story.writes().zip(acked).zip(CLIENTS);
+    let why = writes.map(|((write, is_acked), client)| {
+        let (origin, holders) = (write.origin, run.holders(&write.datum.label()));
+        let (leader, who) = (story.display_name(origin), display_name(client));
+        let others = Vec::from_iter(holders.into_iter().filter(|copy| *copy != origin));
+        let followers = listed(&story.display_names(&others));
+        let side = if origin < before { before } else { count - before };
+        if origin == new && has_votes && !is_elected {
+            tr!("{leader} can get only {side} of {all} votes, so it does not lead, and {who} never hears “done”.", all = count)
+        } else if has_lease && is_acked {
+            trn!(count, "{leader} has {side} of {count} machine on its side, so it has a lease, and {who} hears “done”.", "{leader} has {side} of {count} machines on its side, so it has a lease, and {who} hears “done”.")
+        } else if has_lease {
+            trn!(count, "{leader} has only {side} of {count} machine on its side, so it has no lease, and {who} never hears “done”.", "{leader} has only {side} of {count} machines on its side, so it has no lease, and {who} never hears “done”.")
+        } else if !is_acked {
+            tr!("{leader} reaches no follower, so {who} never hears “done”.")
+        } else if rule == Rule::Async {
+            tr!("{leader} waits for nobody, so {who} hears “done”.")
+        } else {
+            tr!("{leader} reaches {followers}, so {who} hears “done”.")
+        }
+    });
     let won = is_elected.then(|| {
         tr!(
             "{leader} wins the election with {side} of {all} votes.",
-            leader = tale.shown_name(new),
+            leader = story.display_name(new),
             side = count - before,
             all = count
         )
     });
-    let both = (heard == [true; 2]).then(|| tr!("That is a split brain.").to_owned());
+    let split_brain = (acked == [true; 2]).then(|| tr!("That is a split brain.").to_owned());
     let (lease, lesson) = if has_lease {
         (
             tr!("A leader needs a lease from a majority, and the split lasts long."),
@@ -285,22 +272,22 @@ fn partition(dice: &mut Dice, has_votes: bool) -> Option<Solved> {
     } else {
         (tr!("There are no leases."), Paragraph::SilentButAlive)
     };
-    let marks = tale
-        .writes()
-        .zip(heard)
-        .map(|((step, _, at), is_done)| CellMark::ring(step, at, is_done));
+    let writes = story.writes().zip(acked);
+    let marks = writes.map(|(write, is_acked)| CellMark::ring(write.step, write.origin, is_acked));
     Some(Solved {
         given: sentences(&[
-            rule_in_words(rule).0,
+            rule_text(rule).name,
             tr!(
                 "No message crosses the dashed line. Each follower follows the leader on its side."
             ),
             lease,
         ]),
-        answer: hearers(2 * usize::from(!heard[0]) + usize::from(!heard[1])),
-        why: won.into_iter().chain(why).chain(both).collect(),
-        marks: marks.chain(is_elected.then(|| leads(1, new))).collect(),
+        answer: who_is_acked(2 * usize::from(!acked[0]) + usize::from(!acked[1])),
+        reasons: won.into_iter().chain(why).chain(split_brain).collect(),
+        marks: marks
+            .chain(is_elected.then(|| leader_mark(1, new)))
+            .collect(),
         lesson,
-        tale,
+        story,
     })
 }

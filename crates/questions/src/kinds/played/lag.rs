@@ -1,16 +1,17 @@
-//! What does a read return while followers are behind?
+//! Questions about replication lag: what does a read return while followers are behind?
+//! `shared` draws what the four stories behind the choices have in common, and `rng` draws the rest. Copy 0 is the leader.
 
 use text::language::listed;
 use text::{msg, tr};
 
-use super::replay::TaleRun;
-use super::tale::{Datum, Tale, TaleRule, TaleStep};
+use super::replay::StoryRun;
+use super::story::{Datum, Rule, Step, Story};
 use super::{
     CellMark, DIGITS, LEADER, LEADER_AND_FOLLOWERS, QuestionForm, QuestionSubject, Solved,
 };
 use crate::Paragraph;
-use crate::dice::Dice;
 use crate::kinds::term;
+use crate::rng::Rng;
 
 const GIVEN: &str = msg!(
     "Replication is asynchronous, and all copies start with 0. A follower gets a write only when the picture shows it. A read asks one copy."
@@ -19,16 +20,16 @@ const GIVEN: &str = msg!(
 pub const SUBJECT: QuestionSubject = QuestionSubject {
     forms: &[
         QuestionForm {
-            ask: msg!("What do the two reads return?"),
+            prompt: msg!("What do the two reads return?"),
             weight: 1,
-            choices: None,
-            draw: results,
+            fixed_choices: None,
+            generate: read_values,
         },
         QuestionForm {
-            ask: msg!("Which reads are stale?"),
+            prompt: msg!("Which reads are stale?"),
             weight: 1,
-            choices: None,
-            draw: stale_reads,
+            fixed_choices: None,
+            generate: stale_reads,
         },
     ],
     terms: &[
@@ -42,8 +43,8 @@ pub const SUBJECT: QuestionSubject = QuestionSubject {
     ],
 };
 
-/// A read, as the engine answered it.
-struct LateRead {
+/// A read, with the value that it returned in the simulation.
+struct ReadResult {
     step: usize,
     copy: usize,
     value: String,
@@ -51,108 +52,105 @@ struct LateRead {
     newest: String,
 }
 
-/// Writes, late arrivals and so many reads. Similar stories have them in the same order.
-fn story(reads: usize, shared: &mut Dice, dice: &mut Dice) -> Option<(Tale, Vec<LateRead>)> {
-    let mut values = shared.some_of(&DIGITS, 3).into_iter();
-    let middle = [vec!['w'; 4 - reads], vec!['r'; reads - 1], vec!['a'; 2]].concat();
-    let plan = [vec!['w'], shared.some_of(&middle, middle.len()), vec!['r']].concat();
+#[derive(Clone)]
+enum Action {
+    Write,
+    Read,
+    Arrival,
+}
+
+/// A story with `reads` reads, `5 - reads` writes and two late arrivals. Similar stories have them in the same order.
+fn random_story(reads: usize, shared: &mut Rng, rng: &mut Rng) -> Option<(Story, Vec<ReadResult>)> {
+    use Action::{Arrival, Read, Write};
+    let mut values = shared.sample(&DIGITS, 3).into_iter();
+    let middle = [
+        vec![Write; 4 - reads],
+        vec![Read; reads - 1],
+        vec![Arrival; 2],
+    ]
+    .concat();
+    let middle = shared.sample(&middle, middle.len());
+    let actions = [vec![Write], middle, vec![Read]].concat();
     let (mut steps, mut writes) = (Vec::new(), Vec::new());
     // How many of the writes each copy has been sent.
     let mut sent = [0; 3];
-    for (step, action) in plan.into_iter().enumerate() {
+    for (step, action) in actions.into_iter().enumerate() {
         steps.push(match action {
-            'w' => {
-                let ready = (1..3).filter(|it| sent[*it] == writes.len() && dice.below(4) == 0);
+            Write => {
+                let ready = (1..3).filter(|copy| sent[*copy] == writes.len() && rng.below(4) == 0);
                 let reaches = Vec::from_iter(ready);
                 reaches.iter().for_each(|copy| sent[*copy] += 1);
                 writes.push(step);
-                TaleStep::write("Alice", Datum::Number(values.next()?), 0, reaches)
+                Step::write("Alice", Datum::Number(values.next()?), 0, reaches)
             }
-            'a' => {
-                let copy = dice
-                    .some_of(&[1, 2], 2)
-                    .into_iter()
-                    .find(|it| sent[*it] < writes.len())?;
+            Arrival => {
+                let mut followers = rng.sample(&[1, 2], 2).into_iter();
+                let copy = followers.find(|copy| sent[*copy] < writes.len())?;
+                let write = writes[sent[copy]];
                 sent[copy] += 1;
-                let write = writes[sent[copy] - 1];
-                TaleStep::Arrival { write, copy }
+                Step::Arrival { write, copy }
             }
-            _ => TaleStep::read(
-                shared.one_of(&["Alice", "Bob"]),
-                vec![dice.one_of(&[0, 1, 1, 1, 2, 2, 2])],
+            Read => Step::read(
+                shared.choose(&["Alice", "Bob"]),
+                vec![rng.choose(&[0, 1, 1, 1, 2, 2, 2])],
             ),
         });
     }
-    let tale = Tale::new(&LEADER_AND_FOLLOWERS[..3], TaleRule::Async, steps);
-    let run = TaleRun::of(&tale)?;
-    let reads = tale
-        .steps
-        .iter()
-        .enumerate()
-        .filter_map(|(step, it)| match it {
-            TaleStep::Read { from, .. } => Some(LateRead {
+    let story = Story::new(&LEADER_AND_FOLLOWERS[..3], Rule::Async, steps);
+    let run = StoryRun::new(&story)?;
+    let (mut reads, mut newest) = (Vec::new(), String::new());
+    for (step, event) in story.steps.iter().enumerate() {
+        match event {
+            Step::Write { what, .. } => newest = what.label(),
+            Step::Read { from, .. } => reads.push(ReadResult {
                 step,
                 copy: from[0],
                 value: run.result(step).concat(),
-                newest: tale
-                    .writes()
-                    .take_while(|(write, ..)| *write < step)
-                    .last()?
-                    .1
-                    .label(),
+                newest: newest.clone(),
             }),
-            _ => None,
-        });
-    let reads = reads.collect();
-    Some((tale, reads))
+            _ => {}
+        }
+    }
+    Some((story, reads))
 }
 
-fn solved(tale: Tale, reads: &[LateRead], answer: String, lesson: Paragraph) -> Solved {
-    let why = reads.iter().map(
-        |LateRead {
-             step,
-             copy,
-             value,
-             newest,
-         }| {
-            let (step, copy) = (step + 1, tale.shown_name(*copy));
-            if value == newest {
-                tr!("In step {step}, {copy} has the newest value, {value}.")
-            } else {
-                tr!("In step {step}, {copy} still has {value}, not {newest}: a stale read.")
-            }
-        },
-    );
-    let marks = reads
-        .iter()
-        .map(|it| CellMark::ring(it.step, it.copy, it.value == it.newest).saying(&it.value));
+fn solved(story: Story, reads: &[ReadResult], answer: String, lesson: Paragraph) -> Solved {
+    let why = reads.iter().map(|read| {
+        let (step, copy) = (read.step + 1, story.display_name(read.copy));
+        let (value, newest) = (&read.value, &read.newest);
+        if value == newest {
+            tr!("In step {step}, {copy} has the newest value, {value}.")
+        } else {
+            tr!("In step {step}, {copy} still has {value}, not {newest}: a stale read.")
+        }
+    });
+    let marks = reads.iter().map(|read| {
+        CellMark::ring(read.step, read.copy, read.value == read.newest).with_text(&read.value)
+    });
     Solved {
         given: tr(GIVEN).to_owned(),
         answer,
-        why: why.collect(),
+        reasons: why.collect(),
         marks: marks.collect(),
         lesson,
-        tale,
+        story,
     }
 }
 
-fn results(shared: &mut Dice, dice: &mut Dice) -> Option<Solved> {
-    let (tale, reads) = story(2, shared, dice)?;
-    let answer = tr!(
-        "{first}, then {next}",
-        first = reads[0].value,
-        next = reads[1].value
-    );
-    Some(solved(tale, &reads, answer, Paragraph::AskAnyCopy))
+fn read_values(shared: &mut Rng, rng: &mut Rng) -> Option<Solved> {
+    let (story, reads) = random_story(2, shared, rng)?;
+    let (first, next) = (&reads[0].value, &reads[1].value);
+    let answer = tr!("{first}, then {next}");
+    Some(solved(story, &reads, answer, Paragraph::AskAnyCopy))
 }
 
-fn stale_reads(shared: &mut Dice, dice: &mut Dice) -> Option<Solved> {
-    let (tale, reads) = story(3, shared, dice)?;
-    let stale = reads.iter().filter(|it| it.value != it.newest);
-    let answer = match &Vec::from_iter(stale.map(|it| (it.step + 1).to_string()))[..] {
+fn stale_reads(shared: &mut Rng, rng: &mut Rng) -> Option<Solved> {
+    let (story, reads) = random_story(3, shared, rng)?;
+    let stale = reads.iter().filter(|read| read.value != read.newest);
+    let answer = match &Vec::from_iter(stale.map(|read| (read.step + 1).to_string()))[..] {
         [] => tr!(context: "which reads are stale", "None").to_owned(),
         [step] => tr!("Only step {step}"),
         steps => tr!("Steps {numbers}", numbers = listed(steps)),
     };
-    Some(solved(tale, &reads, answer, Paragraph::ARace))
+    Some(solved(story, &reads, answer, Paragraph::ARace))
 }

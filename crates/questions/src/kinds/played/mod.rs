@@ -1,10 +1,11 @@
-//! The kinds whose key comes from the engine. Dice draw a small story, the engine plays it, and its result is the answer.
+//! The kinds of questions whose answer comes from a simulation. A short random story (some writes, reads and faults) is run on the
+//! engine, and its result is the correct choice.
 //!
 //! The wrong choices are the results of similar stories. Any of the four stories is equally likely to be the one that is
-//! asked, so the choices alone tell nothing.
+//! asked, so the choices alone reveal nothing.
 //!
-//! Stories are told apart and sorted by their English answers. Those that are chosen are then told again, with the same dice,
-//! in the language in use.
+//! Stories are compared and sorted by their English answers. The chosen ones are then generated again, from the same random
+//! state, in the current language.
 
 pub mod catch_up;
 pub mod conflict;
@@ -15,19 +16,19 @@ mod picture;
 pub mod repair;
 mod replay;
 pub mod session;
+mod story;
 pub mod survival;
-mod tale;
 
 use text::language::{capital, in_english, is_translating, listed, sentences, tr_in};
 use text::{msg, tr};
 
 use super::{CHOICES, Facts, Setting, term};
-use crate::dice::Dice;
+use crate::rng::Rng;
 use crate::{AnswerChoice, DefinedTerm, Evidence, Paragraph, Question, QuestionKind, Witness};
 use picture::CellMark;
-pub use tale::Tale;
+pub use story::Story;
 
-/// If so many similar stories don't give four results, others are tried.
+/// If this many similar stories don't give four different results, other shared parts are drawn.
 const STORIES_MAX: usize = 24;
 const CLIENTS: [&str; 5] = [
     msg!(context: "name of a person or a city", "Alice"),
@@ -36,8 +37,8 @@ const CLIENTS: [&str; 5] = [
     msg!(context: "name of a person or a city", "Dave"),
     msg!(context: "name of a person or a city", "Eve"),
 ];
-/// What people order. Each fits into a column of the picture.
-const GOODS: [&str; 5] = [
+/// What people order. Each name fits into a column of the picture.
+const PRODUCTS: [&str; 5] = [
     msg!(context: "product in a shop, one short word", "tea"),
     msg!(context: "product in a shop, one short word", "jam"),
     msg!(context: "product in a shop, one short word", "egg"),
@@ -74,56 +75,55 @@ const CRASHES: DefinedTerm = term(
     msg!("The machine stops, and gets no more messages. Its disk keeps its data."),
 );
 
-/// The ways to ask about one subject.
+/// The question forms and the defined terms of one kind.
 pub struct QuestionSubject {
     forms: &'static [QuestionForm],
     terms: &'static [DefinedTerm],
 }
 
-/// One way to ask.
+/// One question text, with the generator of its stories.
 struct QuestionForm {
-    ask: &'static str,
-    /// Its share of the seeds, relative to the other forms of its subject.
+    prompt: &'static str,
+    /// The form's share of the seeds, relative to the other forms of its subject.
     weight: usize,
-    /// The choices, if only four results are possible. It gets the dice for what similar stories share.
-    choices: Option<fn(&mut Dice) -> [String; CHOICES]>,
-    /// Draws a story and plays it. The first dice give what similar stories share, and the second give the rest.
-    draw: fn(&mut Dice, &mut Dice) -> Option<Solved>,
+    /// The choices, if only four results are possible. The argument is the shared generator.
+    fixed_choices: Option<fn(&mut Rng) -> [String; CHOICES]>,
+    /// Generates a story and simulates it. The first generator draws what similar stories share, and the second the rest.
+    generate: fn(&mut Rng, &mut Rng) -> Option<Solved>,
 }
 
-/// A story, and what the engine made of it.
+/// A story, with the answer that its simulation gives.
 struct Solved {
-    tale: Tale,
+    story: Story,
     /// The rules that the picture can't show.
     given: String,
     answer: String,
     /// A sentence for each part of the answer.
-    why: Vec<String>,
+    reasons: Vec<String>,
+    /// What the explanation adds to the picture.
     marks: Vec<CellMark>,
     lesson: Paragraph,
 }
 
 impl QuestionSubject {
-    /// The index of a form. This is a question's first draw.
-    pub fn draw_form(&self, dice: &mut Dice) -> usize {
+    /// Draws the index of a form. This is a question's first draw.
+    pub fn draw_form(&self, rng: &mut Rng) -> usize {
         let forms = self.forms.iter().enumerate();
         let weighted = forms.flat_map(|(index, form)| std::iter::repeat_n(index, form.weight));
-        dice.one_of(&Vec::from_iter(weighted))
+        rng.choose(&Vec::from_iter(weighted))
     }
 
-    pub fn question(&self, kind: QuestionKind, seed: u64, dice: &mut Dice) -> Question {
-        let form = &self.forms[self.draw_form(dice)];
-        let key = dice.below(CHOICES);
-        let (choices, solved, says) = dice.until(|dice| form.with_key(key, dice));
-        let (tale, words) = (solved.tale, sentences(&solved.why));
+    pub fn question(&self, kind: QuestionKind, seed: u64, rng: &mut Rng) -> Question {
+        let form = &self.forms[self.draw_form(rng)];
+        let key = rng.below(CHOICES);
+        let (choices, solved, caption) = rng.retry(|rng| form.try_generate(key, rng));
+        let (story, title) = (solved.story, form.prompt);
+        let (steps, _) = story.text();
+        let scenario = format!("version 1\ntitle {title}\n{steps}say {caption}\n");
         let evidence = Evidence {
-            picture: picture::of(&tale, &solved.marks),
-            proof: Some(Witness::Run(format!(
-                "version 1\ntitle {}\n{}say {says}\n",
-                form.ask,
-                tale.text().0
-            ))),
-            words,
+            picture: picture::draw(&story, &solved.marks),
+            proof: Some(Witness::Run(scenario)),
+            words: sentences(&solved.reasons),
             asked: None,
             lesson: solved.lesson,
         };
@@ -134,85 +134,86 @@ impl QuestionSubject {
         Question {
             kind,
             seed,
-            ask: tr(form.ask),
+            ask: tr(form.prompt),
             given: solved.given,
-            picture: picture::of(&tale, &[]),
+            picture: picture::draw(&story, &[]),
             choices: choices.collect(),
             key,
             terms: self.terms,
-            facts: Facts(Setting::Played(tale)),
+            facts: Facts(Setting::Played(story)),
         }
     }
 }
 
 impl QuestionForm {
-    /// Four choices, a story whose result is the one at this place, and its reasons in English.
-    fn with_key(&self, key: usize, dice: &mut Dice) -> Option<(Vec<String>, Solved, String)> {
-        let shared = dice.draw();
-        let draw = |dice: &mut Dice| (self.draw)(&mut Dice::new(shared, ""), dice);
+    /// Returns four choices, a story whose result is the choice at index `key`, and that story's reasons in English.
+    fn try_generate(&self, key: usize, rng: &mut Rng) -> Option<(Vec<String>, Solved, String)> {
+        let shared_seed = rng.next_u64();
+        let generate = |rng: &mut Rng| (self.generate)(&mut Rng::new(shared_seed, ""), rng);
+        // Each English story comes with the random state that generates it again.
         let mut stories = (0..STORIES_MAX).filter_map(|_| {
-            let before = dice.clone();
-            Some((in_english(|| draw(dice))?, before))
+            let before = rng.clone();
+            Some((in_english(|| generate(rng))?, before))
         });
-        let shown = |(english, mut dice): (Solved, Dice)| {
+        let translate = |(english, mut rng): (Solved, Rng)| {
             if is_translating() {
-                draw(&mut dice).expect("the same dice give the same story")
+                generate(&mut rng).expect("the same dice give the same story")
             } else {
                 english
             }
         };
-        if let Some(choices) = self.choices {
-            let choices = || choices(&mut Dice::new(shared, ""));
+        if let Some(choices) = self.fixed_choices {
+            let choices = || choices(&mut Rng::new(shared_seed, ""));
             let english = in_english(choices);
-            let story = stories.find(|(it, _)| it.answer == english[key])?;
-            let says = sentences(&story.0.why);
-            return Some((choices().to_vec(), shown(story), says));
+            let (solved, before) = stories.find(|(solved, _)| solved.answer == english[key])?;
+            let caption = sentences(&solved.reasons);
+            return Some((choices().to_vec(), translate((solved, before)), caption));
         }
-        let mut found: Vec<(Solved, Dice)> = Vec::new();
+        let mut found: Vec<(Solved, Rng)> = Vec::new();
         while found.len() < CHOICES {
             let new =
                 stories.find(|(new, _)| found.iter().all(|(old, _)| old.answer != new.answer))?;
             found.push(new);
         }
-        found.sort_by(|(one, _), (other, _)| one.answer.cmp(&other.answer));
-        let says = sentences(&found[key].0.why);
-        let mut found = Vec::from_iter(found.into_iter().map(shown));
-        let choices = found.iter().map(|it| it.answer.clone()).collect();
-        Some((choices, found.swap_remove(key), says))
+        found.sort_by(|(a, _), (b, _)| a.answer.cmp(&b.answer));
+        let caption = sentences(&found[key].0.reasons);
+        let mut found = Vec::from_iter(found.into_iter().map(translate));
+        let choices = found.iter().map(|solved| solved.answer.clone()).collect();
+        Some((choices, found.swap_remove(key), caption))
     }
 }
 
-/// One of the [`GOODS`] or a number, as it is shown.
-fn shown_item(written: &str) -> &str {
-    if GOODS.contains(&written) {
-        tr_in("product in a shop, one short word", written)
+/// Translates one of the [`PRODUCTS`]. A number stays as it is.
+fn display_item(english: &str) -> &str {
+    if PRODUCTS.contains(&english) {
+        tr_in("product in a shop, one short word", english)
     } else {
-        written
+        english
     }
 }
 
-/// "tea and jam", or "nothing". It gets them as they are written.
-fn some(all: &[impl AsRef<str>]) -> String {
-    match all {
+/// A translated list of English items: "tea and jam", or "nothing".
+fn item_list(items: &[impl AsRef<str>]) -> String {
+    match items {
         [] => tr!(context: "a list without items", "nothing").to_owned(),
         _ => listed(&Vec::from_iter(
-            all.iter().map(|it| shown_item(it.as_ref())),
+            items.iter().map(|item| display_item(item.as_ref())),
         )),
     }
 }
 
-/// The same as a choice: "Tea and jam", "Only tea" or "Nothing".
-fn as_choice(all: &[impl AsRef<str>]) -> String {
-    match all {
-        [_] => tr!(context: "answer to choose", "Only {value}", value = some(all)),
-        _ => capital(&some(all)),
+/// A list of items as the text of a choice: "Tea and jam", "Only tea" or "Nothing".
+fn items_choice(items: &[impl AsRef<str>]) -> String {
+    match items {
+        [_] => tr!(context: "answer to choose", "Only {value}", value = item_list(items)),
+        _ => capital(&item_list(items)),
     }
 }
 
-/// From `least` to `most` of these copies, in their order.
-fn some_copies(dice: &mut Dice, all: &[usize], least: usize, most: usize) -> Vec<usize> {
-    let count = dice.between(least, most.min(all.len()));
-    let mut copies = dice.some_of(all, count);
+/// Draws `min` to `max` of these copies, and sorts them.
+fn sample_copies(rng: &mut Rng, pool: &[usize], min: usize, max: usize) -> Vec<usize> {
+    let count = rng.between(min, max.min(pool.len()));
+    let mut copies = rng.sample(pool, count);
     copies.sort_unstable();
     copies
 }

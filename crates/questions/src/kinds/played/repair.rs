@@ -1,21 +1,22 @@
-//! What do the copies hold after reads have repaired some of them?
+//! Questions about read repair: what do the copies hold after two reads?
+//! `shared` draws what the four stories behind the choices have in common, and `rng` draws the rest.
 
 use text::language::listed;
 use text::{msg, tr};
 
-use super::replay::TaleRun;
-use super::tale::{Datum, Tale, TaleRule, TaleStep};
-use super::{CellMark, DIGITS, QuestionForm, QuestionSubject, Solved, some_copies};
+use super::replay::StoryRun;
+use super::story::{Datum, Rule, Step, Story};
+use super::{CellMark, DIGITS, QuestionForm, QuestionSubject, Solved, sample_copies};
 use crate::Paragraph;
-use crate::dice::Dice;
-use crate::kinds::{COPIES, shown_name, term};
+use crate::kinds::{COPIES, display_name, term};
+use crate::rng::Rng;
 
 pub const SUBJECT: QuestionSubject = QuestionSubject {
     forms: &[QuestionForm {
-        ask: msg!("What do the copies hold in the end?"),
+        prompt: msg!("What do the copies hold in the end?"),
         weight: 1,
-        choices: None,
-        draw: repaired,
+        fixed_choices: None,
+        generate: read_repair,
     }],
     terms: &[
         term(
@@ -31,66 +32,60 @@ pub const SUBJECT: QuestionSubject = QuestionSubject {
     ],
 };
 
-fn repaired(shared: &mut Dice, dice: &mut Dice) -> Option<Solved> {
+/// Two or three writes reach only some copies. Bob and Carol each read from `r` copies, Bob perhaps before the last write.
+fn read_repair(shared: &mut Rng, rng: &mut Rng) -> Option<Solved> {
     let all = Vec::from_iter(0..shared.between(4, 5));
     let (writes, r) = (shared.between(2, 3), shared.between(2, all.len() - 2));
-    let mut steps = Vec::from_iter(shared.some_of(&DIGITS, writes).into_iter().map(|value| {
-        let copies = some_copies(shared, &all, 1, 2);
-        TaleStep::write(
-            "Alice",
-            Datum::Number(value),
-            copies[0],
-            copies[1..].to_vec(),
-        )
+    let mut steps = Vec::from_iter(shared.sample(&DIGITS, writes).into_iter().map(|value| {
+        let copies = sample_copies(shared, &all, 1, 2);
+        let (origin, others) = (copies[0], copies[1..].to_vec());
+        Step::write("Alice", Datum::Number(value), origin, others)
     }));
-    let first = shared.between(writes - 1, writes);
-    steps.insert(first, TaleStep::read("Bob", some_copies(dice, &all, r, r)));
+    let bob_step = shared.between(writes - 1, writes);
+    steps.insert(bob_step, Step::read("Bob", sample_copies(rng, &all, r, r)));
     steps.extend([
-        TaleStep::read("Carol", some_copies(dice, &all, r, r)),
-        TaleStep::End,
+        Step::read("Carol", sample_copies(rng, &all, r, r)),
+        Step::End,
     ]);
-    let tale = Tale::new(&COPIES[..all.len()], TaleRule::ReadRepair, steps);
-    let mut run = TaleRun::of(&tale)?;
+    let story = Story::new(&COPIES[..all.len()], Rule::ReadRepair, steps);
+    let mut run = StoryRun::new(&story)?;
     let (mut why, mut marks) = (Vec::new(), Vec::new());
-    for (step, it) in tale.steps.iter().enumerate() {
-        let TaleStep::Read { who, from, .. } = it else {
+    for (step, event) in story.steps.iter().enumerate() {
+        let Step::Read { who, from, .. } = event else {
             continue;
         };
         let (before, after) = (run.holdings_after(step - 1), run.holdings_after(step));
-        let repaired = Vec::from_iter(from.iter().copied().filter(|it| before[*it] != after[*it]));
-        let (who, value) = (shown_name(who), run.result(step).concat());
+        let repaired = Vec::from_iter(
+            from.iter()
+                .copied()
+                .filter(|copy| before[*copy] != after[*copy]),
+        );
+        let (who, value) = (display_name(who), run.result(step).concat());
         why.push(match &repaired[..] {
             [] => tr!("All copies that {who} asks have {value}, so nothing changes."),
             _ => tr!(
                 "{who} finds {value}, and writes it to {copies}.",
-                copies = listed(&tale.shown_names(&repaired))
+                copies = listed(&story.display_names(&repaired))
             ),
         });
-        marks.extend(
-            repaired
-                .iter()
-                .map(|copy| CellMark::ring(step, *copy, true).saying(&value)),
-        );
+        for copy in repaired {
+            marks.push(CellMark::ring(step, copy, true).with_text(&value));
+        }
     }
     why.push(tr!("A read changes no copy that it does not ask.").to_owned());
-    let held = Vec::from_iter(
-        run.holdings()
-            .into_iter()
-            .take(all.len())
-            .map(|it| it.concat()),
-    );
-    let newest = tale.writes().last()?.1.label();
-    let end = tale.steps.len() - 1;
-    marks.extend(
-        all.iter()
-            .map(|it| CellMark::ring(end, *it, held[*it] == newest).saying(&held[*it])),
-    );
+    let holdings = run.holdings().into_iter().take(all.len());
+    let held = Vec::from_iter(holdings.map(|labels| labels.concat()));
+    let newest = story.writes().last()?.datum.label();
+    let last_step = story.steps.len() - 1;
+    for &copy in &all {
+        marks.push(CellMark::ring(last_step, copy, held[copy] == newest).with_text(&held[copy]));
+    }
     Some(Solved {
         given: tr!("All copies start with 0. A write reaches only the copies that are shown. Reads do read repair. A choice lists the copies from left to right.").to_owned(),
         answer: held.join(", "),
-        why,
+        reasons: why,
         marks,
         lesson: Paragraph::RepairOnARead,
-        tale,
+        story,
     })
 }

@@ -1,4 +1,4 @@
-//! The engine's run of a story, and what it says about each step.
+//! Simulates a story on the engine, and answers queries about the result in terms of its steps and copies.
 
 use std::sync::Arc;
 
@@ -8,114 +8,113 @@ use replication::run::{self, Run};
 use replication::trace::{Kind, Outcome};
 use text::language::in_english;
 
-use super::Tale;
+use super::Story;
 
 const END: SimTime = SimTime(u64::MAX);
 
-/// A story that the engine has played to its end.
-pub struct TaleRun {
+/// The finished simulation of a story.
+pub struct StoryRun {
     run: Box<dyn Run>,
-    /// When each step is over.
-    over: Vec<SimTime>,
+    /// The time at which each step ends.
+    step_ends: Vec<SimTime>,
 }
 
-impl TaleRun {
-    /// `None` if the protocol can't make the story true.
-    pub fn of(tale: &Tale) -> Option<TaleRun> {
-        in_english(|| TaleRun::played(tale))
+impl StoryRun {
+    /// Simulates a story. `None` if the protocol can't make it happen.
+    pub fn new(story: &Story) -> Option<StoryRun> {
+        in_english(|| StoryRun::simulate(story))
     }
 
-    fn played(tale: &Tale) -> Option<TaleRun> {
-        let (text, ends) = tale.text();
+    fn simulate(story: &Story) -> Option<StoryRun> {
+        let (text, last_lines) = story.text();
         let compiled = text_form::read(&text).ok()?;
-        let over = ends.iter().map(|end| {
-            let last = compiled.line_ends.iter().rfind(|(line, _)| line <= end);
-            last.map(|(_, over)| *over)
+        let step_ends = last_lines.iter().map(|last| {
+            let (_, time) = compiled.line_ends.iter().rfind(|(line, _)| line <= last)?;
+            Some(*time)
         });
-        let (over, seed) = (over.collect::<Option<_>>()?, compiled.scenario.seed);
+        let (step_ends, seed) = (step_ends.collect::<Option<_>>()?, compiled.scenario.seed);
         let mut run = run::open(Arc::new(compiled.scenario), seed);
         run.seek(END);
-        Some(TaleRun { run, over })
+        Some(StoryRun { run, step_ends })
     }
 
-    /// The step during which this moment is.
+    /// The step that this time falls into.
     fn step_at(&self, at: SimTime) -> usize {
-        self.over.partition_point(|over| *over < at)
+        self.step_ends.partition_point(|end| *end < at)
     }
 
     /// The read or write of a step.
     fn operation(&self, step: usize) -> Option<OpId> {
         let mut records = self.run.records().iter().rev();
         records.find_map(|record| match record.kind {
-            Kind::Invoked { op, .. } if record.at <= self.over[step] => Some(op),
+            Kind::Invoked { op, .. } if record.at <= self.step_ends[step] => Some(op),
             _ => None,
         })
     }
 
-    /// A number, the items of a set, or else the name of the key: it is an order or a post. All are as they are written.
-    fn words(&self, key: KeyId, value: Value) -> Vec<String> {
+    /// The English labels of a value: a number, the items of a set, or for an order or a post the name of its key.
+    fn labels(&self, key: KeyId, value: Value) -> Vec<String> {
         let names = &self.run.scenario().names;
         match value {
             Value::Absent => Vec::new(),
             Value::Number(number) => vec![number.to_string()],
             Value::Text(_) => vec![names.keys[usize::from(key.0)].clone()],
-            Value::Set(items) => Vec::from_iter(
-                items
-                    .iter()
-                    .map(|it| names.items[usize::from(it.0)].clone()),
-            ),
+            Value::Set(items) => {
+                let indices = items.iter().map(|item| usize::from(item.0));
+                indices.map(|index| names.items[index].clone()).collect()
+            }
         }
     }
 
-    /// The step during which the writer of this step hears “done”, if ever.
+    /// The step in which the write of the step `write` is acknowledged, if ever.
     pub fn acknowledged(&self, write: usize) -> Option<usize> {
-        let meant = self.operation(write)?;
+        let wanted = self.operation(write)?;
         let mut records = self.run.records().iter();
         records.find_map(|record| match record.kind {
             Kind::Ended {
                 op,
                 outcome: Outcome::Written { .. },
-            } if op == meant => Some(self.step_at(record.at)),
+            } if op == wanted => Some(self.step_at(record.at)),
             _ => None,
         })
     }
 
     /// What the read of a step returns.
     pub fn result(&self, read: usize) -> Vec<String> {
-        let meant = self.operation(read);
+        let wanted = self.operation(read);
         let records = self.run.records().iter();
-        let each = records.flat_map(|record| match record.kind {
-            Kind::Saw { op, key, held, .. } if Some(op) == meant => self.words(key, held.value),
+        let labels = records.flat_map(|record| match record.kind {
+            Kind::Saw { op, key, held, .. } if Some(op) == wanted => self.labels(key, held.value),
             _ => Vec::new(),
         });
-        each.collect()
+        labels.collect()
     }
 
     /// What each copy holds in the end.
     pub fn holdings(&self) -> Vec<Vec<String>> {
-        let each = self.run.nodes().into_iter().map(|node| {
-            let all = (0..).map(KeyId).zip(node.held).chain(node.siblings);
-            Vec::from_iter(all.flat_map(|(key, held)| self.words(key, held.value)))
+        let by_node = self.run.nodes().into_iter().map(|node| {
+            let entries = (0..).map(KeyId).zip(node.held).chain(node.siblings);
+            Vec::from_iter(entries.flat_map(|(key, held)| self.labels(key, held.value)))
         });
-        each.collect()
+        by_node.collect()
     }
 
     /// What each copy holds after a step.
     pub fn holdings_after(&mut self, step: usize) -> Vec<Vec<String>> {
-        self.run.seek(self.over[step]);
+        self.run.seek(self.step_ends[step]);
         let holdings = self.holdings();
         self.run.seek(END);
         holdings
     }
 
-    /// The copies that hold this in the end.
-    pub fn holders(&self, what: &str) -> Vec<usize> {
+    /// The copies that hold the value with this label in the end.
+    pub fn holders(&self, label: &str) -> Vec<usize> {
         let all = self.holdings().into_iter().enumerate();
-        let holders = all.filter(|(_, held)| held.iter().any(|it| it == what));
+        let holders = all.filter(|(_, held)| held.iter().any(|value| value == label));
         holders.map(|(copy, _)| copy).collect()
     }
 
-    /// The copy that has replaced a leader last.
+    /// The last copy that was promoted to leader after the start.
     pub fn new_leader(&self) -> Option<usize> {
         let mut records = self.run.records().iter().rev();
         records.find_map(|record| match record.kind {
@@ -125,9 +124,9 @@ impl TaleRun {
     }
 
     /// The step in which the promise of this name first breaks, if it does.
-    pub fn broken(&self, promise: &str) -> Option<usize> {
+    pub fn violation_step(&self, promise: &str) -> Option<usize> {
         let mut violations = self.run.violations().iter();
-        let first = violations.find(|it| it.promise.name() == promise)?;
+        let first = violations.find(|violation| violation.promise.name() == promise)?;
         Some(self.step_at(self.run.records()[first.at.index()].at))
     }
 }

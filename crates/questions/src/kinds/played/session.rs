@@ -1,45 +1,51 @@
-//! Which of three promises broke in a chat, if any? The monitors judge it.
+//! Questions about session guarantees: which of three promises broke in a chat, if any? The engine's monitors decide.
 
 use text::language::tr_in;
 use text::{msg, tr};
 
-use super::replay::TaleRun;
-use super::tale::{Datum, NOTHING, Tale, TaleRule, TaleStep};
-use super::{CLIENTS, CellMark, QuestionForm, QuestionSubject, Solved, some_copies};
+use super::replay::StoryRun;
+use super::story::{Datum, NOTHING, Rule, Step, Story};
+use super::{CLIENTS, CellMark, QuestionForm, QuestionSubject, Solved, sample_copies};
 use crate::Paragraph;
-use crate::dice::Dice;
-use crate::kinds::{COPIES, shown_name, term};
+use crate::kinds::{COPIES, display_name, term};
+use crate::rng::Rng;
 
-const TITLES: [&str; 3] = [
-    msg!(context: "technical term", "Read your writes"),
-    msg!(context: "technical term", "Monotonic reads"),
-    msg!(context: "technical term", "Consistent prefix"),
-];
-/// For each promise: its monitor, what it means that it holds, and where it is taught.
-const PROMISES: [(&str, &str, Paragraph); 3] = [
-    (
-        "read_your_writes",
-        msg!("Nobody misses their own post."),
-        Paragraph::ChooseWhoAnswers,
-    ),
-    (
-        "monotonic_reads",
-        msg!("Nobody sees a post disappear."),
-        Paragraph::StayWithOneCopy,
-    ),
-    (
-        "consistent_prefix",
-        msg!("Nobody sees A without Q."),
-        Paragraph::TheAnswerBeforeTheQuestion,
-    ),
+struct Promise {
+    /// The name of its monitor in the engine.
+    name: &'static str,
+    title: &'static str,
+    /// The explanation that it is not broken.
+    when_kept: &'static str,
+    lesson: Paragraph,
+}
+
+const PROMISES: [Promise; 3] = [
+    Promise {
+        name: "read_your_writes",
+        title: msg!(context: "technical term", "Read your writes"),
+        when_kept: msg!("Nobody misses their own post."),
+        lesson: Paragraph::ChooseWhoAnswers,
+    },
+    Promise {
+        name: "monotonic_reads",
+        title: msg!(context: "technical term", "Monotonic reads"),
+        when_kept: msg!("Nobody sees a post disappear."),
+        lesson: Paragraph::StayWithOneCopy,
+    },
+    Promise {
+        name: "consistent_prefix",
+        title: msg!(context: "technical term", "Consistent prefix"),
+        when_kept: msg!("Nobody sees A without Q."),
+        lesson: Paragraph::TheAnswerBeforeTheQuestion,
+    },
 ];
 
 pub const SUBJECT: QuestionSubject = QuestionSubject {
     forms: &[QuestionForm {
-        ask: msg!("Which promise broke in this chat?"),
+        prompt: msg!("Which promise broke in this chat?"),
         weight: 1,
-        choices: Some(|_| std::array::from_fn(choice)),
-        draw: chat,
+        fixed_choices: Some(|_| std::array::from_fn(choice)),
+        generate: chat,
     }],
     terms: &[
         term(
@@ -57,73 +63,67 @@ pub const SUBJECT: QuestionSubject = QuestionSubject {
     ],
 };
 
-/// The promise at this place, or none of them.
-fn choice(place: usize) -> String {
-    let title = TITLES.get(place).map(|it| tr_in("technical term", it));
-    title
-        .unwrap_or(tr!(context: "which promise broke", "None of them"))
-        .to_owned()
+/// The title of the promise with this index. The last choice is that none broke.
+fn choice(index: usize) -> String {
+    match PROMISES.get(index) {
+        Some(promise) => tr_in("technical term", promise.title).to_owned(),
+        None => tr!(context: "which promise broke", "None of them").to_owned(),
+    }
 }
 
-fn chat(_: &mut Dice, dice: &mut Dice) -> Option<Solved> {
-    let people = dice.some_of(&CLIENTS[..3], 3);
-    let post = |dice: &mut Dice, who, key| {
-        let at = dice.below(3);
-        let others = Vec::from_iter((0..3).filter(|it| *it != at));
-        TaleStep::write(who, Datum::Post(key), at, some_copies(dice, &others, 0, 1))
+/// One person posts a question, another reads it and posts an answer, and three reads follow. `None` if several promises break.
+fn chat(_: &mut Rng, rng: &mut Rng) -> Option<Solved> {
+    let people = rng.sample(&CLIENTS[..3], 3);
+    let post = |rng: &mut Rng, who, key| {
+        let at = rng.below(3);
+        let others = Vec::from_iter((0..3).filter(|copy| *copy != at));
+        Step::write(who, Datum::Post(key), at, sample_copies(rng, &others, 0, 1))
     };
-    let mut tale = Tale::new(
-        &COPIES[..3],
-        TaleRule::Plain,
-        vec![post(dice, people[0], "question")],
-    );
+    let steps = vec![post(rng, people[0], "question")];
+    let mut story = Story::new(&COPIES[..3], Rule::Plain, steps);
     // The one who answers has seen the question.
-    tale.steps.push(TaleStep::read(
-        people[1],
-        vec![dice.one_of(&tale.reached(0, 0))],
-    ));
-    tale.steps.push(post(dice, people[1], "answer"));
-    for place in 0..3 {
-        let (write, copy) = (dice.one_of(&[0, 2]), dice.below(3));
-        if place == 1 && !tale.reached(write, tale.steps.len()).contains(&copy) {
-            tale.steps.push(TaleStep::Arrival { write, copy });
+    let holder = rng.choose(&story.reached(0, 0));
+    story.steps.push(Step::read(people[1], vec![holder]));
+    story.steps.push(post(rng, people[1], "answer"));
+    for read in 0..3 {
+        // Before the second read, one of the posts (steps 0 and 2) may reach another copy.
+        let (write, copy) = (rng.choose(&[0, 2]), rng.below(3));
+        if read == 1 && !story.reached(write, story.steps.len()).contains(&copy) {
+            story.steps.push(Step::Arrival { write, copy });
         }
-        let who = people[dice.one_of(&[0, 1, 2, 2, 2])];
-        tale.steps.push(TaleStep::read(who, vec![dice.below(3)]));
+        let who = people[rng.choose(&[0, 1, 2, 2, 2])];
+        story.steps.push(Step::read(who, vec![rng.below(3)]));
     }
-    let run = TaleRun::of(&tale)?;
-    for (step, it) in tale.steps.iter_mut().enumerate() {
-        if let TaleStep::Read { result, .. } = it {
+    let run = StoryRun::new(&story)?;
+    for (step, event) in story.steps.iter_mut().enumerate() {
+        if let Step::Read { result, .. } = event {
             let seen = run.result(step);
-            let posts = ["question", "answer"]
-                .into_iter()
-                .filter(|key| seen.iter().any(|it| it == key));
-            *result = Some(
-                match &Vec::from_iter(posts.map(|key| Datum::Post(key).label()))[..] {
-                    [] => NOTHING.to_owned(),
-                    posts => posts.join(", "),
-                },
-            );
+            let is_seen = |post: &&str| seen.iter().any(|label| label == post);
+            let posts = ["question", "answer"].into_iter().filter(is_seen);
+            let labels = Vec::from_iter(posts.map(|post| Datum::Post(post).label()));
+            *result = Some(match &labels[..] {
+                [] => NOTHING.to_owned(),
+                labels => labels.join(", "),
+            });
         }
     }
-    let verdicts = PROMISES
-        .iter()
-        .enumerate()
-        .filter_map(|(place, (name, ..))| Some((place, run.broken(name)?)));
+    let violations = (0..)
+        .zip(&PROMISES)
+        .filter_map(|(index, promise)| Some((index, run.violation_step(promise.name)?)));
     let (mut why, mut marks) = (Vec::new(), Vec::new());
-    let key = match Vec::from_iter(verdicts)[..] {
+    let correct = match Vec::from_iter(violations)[..] {
         [] => {
-            let cells = (0..tale.steps.len()).flat_map(|step| (0..3).map(move |copy| (step, copy)));
-            let reads =
-                cells.filter(|(step, _)| matches!(tale.steps[*step], TaleStep::Read { .. }));
+            let cells =
+                (0..story.steps.len()).flat_map(|step| (0..3).map(move |copy| (step, copy)));
+            let reads = cells.filter(|(step, _)| matches!(story.steps[*step], Step::Read { .. }));
             marks.extend(reads.map(|(step, copy)| CellMark::ring(step, copy, true)));
             PROMISES.len()
         }
         [(promise, step)] => {
-            let TaleStep::Read { who, from, .. } = tale.steps.get(step)? else {
+            let Step::Read { who, from, .. } = story.steps.get(step)? else {
                 return None;
             };
-            let (number, who) = (step + 1, shown_name(who));
+            let (number, who) = (step + 1, display_name(who));
             why.push(match promise {
                 0 => tr!("In step {number}, {who} does not see a post that {who} has made."),
                 1 => tr!(
@@ -136,17 +136,14 @@ fn chat(_: &mut Dice, dice: &mut Dice) -> Option<Solved> {
         }
         _ => return None,
     };
-    let kept = PROMISES
-        .iter()
-        .enumerate()
-        .filter(|(place, _)| *place != key);
-    why.extend(kept.map(|(_, (_, kept, _))| tr(kept).to_owned()));
+    let kept = (0..PROMISES.len()).filter(|index| *index != correct);
+    why.extend(kept.map(|index| tr(PROMISES[index].when_kept).to_owned()));
     Some(Solved {
         given: tr!("Q is a question, and A is its answer. A read shows all posts that its copy has. At most one promise broke.").to_owned(),
-        answer: choice(key),
-        why,
+        answer: choice(correct),
+        reasons: why,
         marks,
-        lesson: PROMISES.get(key).map_or(Paragraph::ThreePromises, |it| it.2),
-        tale,
+        lesson: PROMISES.get(correct).map_or(Paragraph::ThreePromises, |promise| promise.lesson),
+        story,
     })
 }

@@ -1,17 +1,18 @@
-//! What survives when machines break? Data survives if one machine that has it does.
+//! Questions about durability: which orders survive when machines break? An order survives if one machine that has it does.
+//! `shared` draws what the four stories behind the choices have in common, and `rng` draws the rest.
 
 use text::language::{listed, sentences};
 use text::{msg, tr};
 
-use super::replay::TaleRun;
-use super::tale::{Datum, Tale, TaleRule, TaleStep};
+use super::replay::StoryRun;
+use super::story::{Datum, Rule, Step, Story};
 use super::{
-    BREAKS, CLIENTS, CellMark, GOODS, QuestionForm, QuestionSubject, Solved, as_choice, shown_item,
-    some_copies,
+    BREAKS, CLIENTS, CellMark, PRODUCTS, QuestionForm, QuestionSubject, Solved, display_item,
+    items_choice, sample_copies,
 };
 use crate::Paragraph;
-use crate::dice::Dice;
 use crate::kinds::{COPIES, term};
+use crate::rng::Rng;
 
 const MACHINES: [usize; 4] = [0, 1, 2, 3];
 const GIVEN: &str =
@@ -20,16 +21,16 @@ const GIVEN: &str =
 pub const SUBJECT: QuestionSubject = QuestionSubject {
     forms: &[
         QuestionForm {
-            ask: msg!("Which orders survive?"),
+            prompt: msg!("Which orders survive?"),
             weight: 1,
-            choices: None,
-            draw: survivors,
+            fixed_choices: None,
+            generate: survivors,
         },
         QuestionForm {
-            ask: msg!("Which two machines may break?"),
+            prompt: msg!("Which two machines may break?"),
             weight: 1,
-            choices: None,
-            draw: spare_pair,
+            fixed_choices: None,
+            generate: expendable_pair,
         },
     ],
     terms: &[
@@ -41,93 +42,97 @@ pub const SUBJECT: QuestionSubject = QuestionSubject {
     ],
 };
 
-/// Orders, each on a few machines. Perhaps one of them reaches one more machine later.
-fn orders(goods: &[&'static str], dice: &mut Dice) -> Tale {
-    let steps = goods.iter().zip(CLIENTS).map(|(item, who)| {
-        let count = dice.one_of(&[1, 2, 2, 2]);
-        let copies = dice.some_of(&MACHINES, count);
-        TaleStep::write(who, Datum::Order(item), copies[0], copies[1..].to_vec())
+/// A story in which each order is written to one or two machines. One of them may reach another machine later.
+fn random_orders(products: &[&'static str], rng: &mut Rng) -> Story {
+    let steps = products.iter().zip(CLIENTS).map(|(item, who)| {
+        let count = rng.choose(&[1, 2, 2, 2]);
+        let copies = rng.sample(&MACHINES, count);
+        Step::write(who, Datum::Order(item), copies[0], copies[1..].to_vec())
     });
-    let mut tale = Tale::new(&COPIES[..MACHINES.len()], TaleRule::Plain, steps.collect());
-    let (write, copy) = (dice.below(goods.len()), dice.one_of(&MACHINES));
-    if !tale.reached(write, write).contains(&copy) {
-        tale.steps.push(TaleStep::Arrival { write, copy });
+    let mut story = Story::new(&COPIES[..MACHINES.len()], Rule::Plain, steps.collect());
+    let (write, copy) = (rng.below(products.len()), rng.choose(&MACHINES));
+    if !story.reached(write, write).contains(&copy) {
+        story.steps.push(Step::Arrival { write, copy });
     }
-    tale
+    story
 }
 
-/// A ring around each place where an order comes to one of these machines.
-fn rings(tale: &Tale, copies: &[usize], is_good: bool) -> Vec<CellMark> {
-    let steps = 0..tale.steps.len();
-    let cells = steps.flat_map(|step| copies.iter().map(move |it| (step, *it)));
+/// A ring around every cell in these machines' columns.
+fn rings(story: &Story, copies: &[usize], is_good: bool) -> Vec<CellMark> {
+    let steps = 0..story.steps.len();
+    let cells = steps.flat_map(|step| copies.iter().map(move |copy| (step, *copy)));
     Vec::from_iter(cells.map(|(step, copy)| CellMark::ring(step, copy, is_good)))
 }
 
-fn still_on(tale: &Tale, item: &str, copies: &[usize]) -> String {
-    let (product, machines) = (shown_item(item), listed(&tale.shown_names(copies)));
+fn still_on(story: &Story, item: &str, copies: &[usize]) -> String {
+    let (product, machines) = (display_item(item), listed(&story.display_names(copies)));
     tr!("There is still {product} on {machines}.")
 }
 
-fn survivors(shared: &mut Dice, dice: &mut Dice) -> Option<Solved> {
+fn survivors(shared: &mut Rng, rng: &mut Rng) -> Option<Solved> {
     let count = shared.between(3, 4);
-    let goods = shared.some_of(&GOODS, count);
-    let mut tale = orders(&goods, dice);
-    let broken = some_copies(dice, &MACHINES, 2, 3);
-    tale.steps
-        .extend(broken.iter().map(|it| TaleStep::Break { copy: *it }));
-    let run = TaleRun::of(&tale)?;
-    let why = goods.iter().map(|item| match &run.holders(item)[..] {
+    let products = shared.sample(&PRODUCTS, count);
+    let mut story = random_orders(&products, rng);
+    let broken = sample_copies(rng, &MACHINES, 2, 3);
+    story
+        .steps
+        .extend(broken.iter().map(|copy| Step::Break { copy: *copy }));
+    let run = StoryRun::new(&story)?;
+    let why = products.iter().map(|item| match &run.holders(item)[..] {
         [] => tr!(
             "No machine with {product} is left.",
-            product = shown_item(item)
+            product = display_item(item)
         ),
-        holders => still_on(&tale, item, holders),
+        holders => still_on(&story, item, holders),
     });
-    let left = Vec::from_iter(MACHINES.into_iter().filter(|it| !broken.contains(it)));
-    let kept = goods.iter().filter(|item| !run.holders(item).is_empty());
+    let intact = Vec::from_iter(MACHINES.into_iter().filter(|copy| !broken.contains(copy)));
+    let kept = products.iter().filter(|item| !run.holders(item).is_empty());
     Some(Solved {
         given: tr(GIVEN).to_owned(),
-        answer: as_choice(&Vec::from_iter(kept)),
-        why: why.collect(),
-        marks: rings(&tale, &left, true),
+        answer: items_choice(&Vec::from_iter(kept)),
+        reasons: why.collect(),
+        marks: rings(&story, &intact, true),
         lesson: Paragraph::AddACopy,
-        tale,
+        story,
     })
 }
 
-fn spare_pair(shared: &mut Dice, dice: &mut Dice) -> Option<Solved> {
-    let goods = shared.some_of(&GOODS, 4);
-    let tale = orders(&goods, dice);
-    let run = TaleRun::of(&tale)?;
-    let holders = Vec::from_iter(goods.iter().map(|item| run.holders(item)));
+/// Finds the pair of machines that can break without losing an order. `None` unless there is exactly one such pair.
+fn expendable_pair(shared: &mut Rng, rng: &mut Rng) -> Option<Solved> {
+    let products = shared.sample(&PRODUCTS, 4);
+    let story = random_orders(&products, rng);
+    let run = StoryRun::new(&story)?;
+    let holders = Vec::from_iter(products.iter().map(|item| run.holders(item)));
     let without = |copies: &[usize], pair: [usize; 2]| {
-        Vec::from_iter(copies.iter().copied().filter(|it| !pair.contains(it)))
+        Vec::from_iter(copies.iter().copied().filter(|copy| !pair.contains(copy)))
     };
     let pairs = MACHINES
         .into_iter()
         .flat_map(|last| (0..last).map(move |first| [first, last]));
-    let spare = pairs.filter(|pair| holders.iter().all(|it| !without(it, *pair).is_empty()));
-    let [pair] = Vec::from_iter(spare)[..] else {
+    let expendable = pairs.filter(|pair| {
+        holders
+            .iter()
+            .all(|copies| !without(copies, *pair).is_empty())
+    });
+    let [pair] = Vec::from_iter(expendable)[..] else {
         return None;
     };
-    let answer = listed(&tale.shown_names(&pair));
-    let each = goods
-        .iter()
-        .zip(&holders)
-        .map(|(item, holders)| still_on(&tale, item, &without(holders, pair)));
+    let answer = listed(&story.display_names(&pair));
+    let orders = products.iter().zip(&holders);
+    let remaining = orders.map(|(item, holders)| still_on(&story, item, &without(holders, pair)));
     Some(Solved {
         given: sentences(&[
             tr!("Both break after the last step, and every order must survive."),
             tr(GIVEN),
         ]),
-        why: vec![
+        reasons: vec![
             tr!("Suppose that {two_machines} break.", two_machines = answer),
-            sentences(&Vec::from_iter(each)),
+            sentences(&Vec::from_iter(remaining)),
             tr!("With any other pair, some order is lost.").to_owned(),
         ],
         answer,
-        marks: rings(&tale, &without(&MACHINES, pair), true),
+        marks: rings(&story, &without(&MACHINES, pair), true),
         lesson: Paragraph::AddACopy,
-        tale,
+        story,
     })
 }

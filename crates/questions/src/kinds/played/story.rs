@@ -1,14 +1,14 @@
-//! A story as data, and in the text form.
+//! The story of a question: a few writes, reads and faults. It is plain data, and converts to a scenario in the text form.
 
 use serde::Serialize;
 use text::{msg, tr};
 
-use super::shown_item;
-use crate::kinds::shown_name;
+use super::display_item;
+use crate::kinds::display_name;
 
-/// Under [`TaleRule::LastWriteWins`], so many seconds lie between two writes. No sum of them equals the error of a clock.
+/// Under [`Rule::LastWriteWins`], the time between two writes. No multiple of it equals the skew of a clock.
 pub const SECONDS_APART: usize = 3;
-/// The true time of the first of them.
+/// The true time of the first such write.
 pub const START_SECOND: usize = 20;
 /// How far a wrong clock is off in the text form.
 pub const SKEW_SECONDS: i32 = 10;
@@ -16,25 +16,25 @@ pub const SKEW_SECONDS: i32 = 10;
 /// The result of a read that shows no post.
 pub const NOTHING: &str = msg!(context: "what a read shows, one short word", "nothing");
 
-/// A few copies, their rule, and what happens to them. Copies and steps are numbered from 0.
+/// A few copies (replicas), their protocol, and what happens to them. Copies and steps are identified by their index.
 #[derive(Clone, Debug, PartialEq, Serialize)]
-pub struct Tale {
+pub struct Story {
     pub copies: Vec<&'static str>,
-    pub rule: TaleRule,
+    pub rule: Rule,
     /// Whether a leader needs a lease.
     pub has_lease: bool,
     /// Whether the copies elect a new leader, as in Raft. Otherwise a manager chooses it.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub has_votes: bool,
-    /// How many seconds the clock of each copy is ahead. It is empty if clocks don't matter.
+    /// How many seconds the clock of each copy is ahead. Empty if clocks don't matter.
     pub clocks: Vec<i32>,
-    pub steps: Vec<TaleStep>,
+    pub steps: Vec<Step>,
 }
 
-/// How the copies work together. With the first four rules, the first copy is the leader.
+/// The replication protocol. With the first four, copy 0 is the leader.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize)]
 #[serde(rename_all = "snake_case")]
-pub enum TaleRule {
+pub enum Rule {
     Async,
     SemiSync,
     Majority,
@@ -42,16 +42,16 @@ pub enum TaleRule {
     LastWriteWins,
     Siblings,
     Merge,
-    /// No leader, and no copy tells another one anything.
+    /// No leader, and no messages between copies.
     Plain,
     ReadRepair,
 }
 
-/// A row of the picture.
+/// One event of a story, and one row of its picture.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[serde(tag = "step", rename_all = "snake_case")]
-pub enum TaleStep {
-    /// One copy takes a write, and some others get it at once.
+pub enum Step {
+    /// The client `who` writes at the copy `at`, and the copies `reaches` get the write at once.
     Write {
         who: &'static str,
         what: Datum,
@@ -63,7 +63,7 @@ pub enum TaleStep {
         write: usize,
         copy: usize,
     },
-    /// A read. It has a result only if the question shows that.
+    /// The client `who` reads from some copies. There is a `result` only if the question shows it.
     Read {
         who: &'static str,
         from: Vec<usize>,
@@ -86,13 +86,13 @@ pub enum TaleStep {
     Candidacy {
         copy: usize,
     },
-    /// The copies before this one are cut off from the rest.
+    /// A partition: the copies `..before` are cut off from the rest.
     Cut {
         before: usize,
     },
     /// A follower may take over, but the story does not say which.
     Election,
-    /// All writes that are on their way arrive.
+    /// All writes in flight arrive.
     Exchange,
     /// A look at what each copy holds.
     End,
@@ -114,22 +114,29 @@ pub enum Datum {
     Removal(&'static str),
 }
 
-impl TaleRule {
+/// A [`Step::Write`]: the index of its step, what it writes, and the copy that takes it.
+pub struct Write {
+    pub step: usize,
+    pub datum: Datum,
+    pub origin: usize,
+}
+
+impl Rule {
     pub fn has_one_leader(self) -> bool {
         matches!(
             self,
-            TaleRule::Async | TaleRule::SemiSync | TaleRule::Majority | TaleRule::Sync
+            Self::Async | Self::SemiSync | Self::Majority | Self::Sync
         )
     }
 
     fn has_no_leader(self) -> bool {
-        matches!(self, TaleRule::Plain | TaleRule::ReadRepair)
+        matches!(self, Rule::Plain | Rule::ReadRepair)
     }
 }
 
-impl TaleStep {
-    pub fn write(who: &'static str, what: Datum, at: usize, reaches: Vec<usize>) -> TaleStep {
-        TaleStep::Write {
+impl Step {
+    pub fn write(who: &'static str, what: Datum, at: usize, reaches: Vec<usize>) -> Step {
+        Step::Write {
             who,
             what,
             at,
@@ -137,15 +144,15 @@ impl TaleStep {
         }
     }
 
-    pub fn read(who: &'static str, from: Vec<usize>) -> TaleStep {
+    pub fn read(who: &'static str, from: Vec<usize>) -> Step {
         let result = None;
-        TaleStep::Read { who, from, result }
+        Step::Read { who, from, result }
     }
 }
 
-impl Tale {
-    pub fn new(copies: &[&'static str], rule: TaleRule, steps: Vec<TaleStep>) -> Tale {
-        Tale {
+impl Story {
+    pub fn new(copies: &[&'static str], rule: Rule, steps: Vec<Step>) -> Story {
+        Story {
             copies: copies.to_vec(),
             rule,
             has_lease: false,
@@ -155,56 +162,60 @@ impl Tale {
         }
     }
 
-    /// The name of a copy, as it is shown. L, F1 and so on are the same in every language.
-    pub fn shown_name(&self, copy: usize) -> &'static str {
+    /// The translated name of a copy. L, F1 and so on are the same in every language.
+    pub fn display_name(&self, copy: usize) -> &'static str {
         if self.rule.has_one_leader() {
             self.copies[copy]
         } else {
-            shown_name(self.copies[copy])
+            display_name(self.copies[copy])
         }
     }
 
-    /// The names of these copies, as they are shown.
-    pub fn shown_names(&self, copies: &[usize]) -> Vec<&'static str> {
-        copies.iter().map(|copy| self.shown_name(*copy)).collect()
+    pub fn display_names(&self, copies: &[usize]) -> Vec<&'static str> {
+        copies.iter().map(|copy| self.display_name(*copy)).collect()
     }
 
-    /// The names of these copies, as they are written.
+    /// The English names of these copies.
     fn names(&self, copies: &[usize]) -> Vec<&'static str> {
         copies.iter().map(|copy| self.copies[*copy]).collect()
     }
 
-    /// Each write: its step, what it writes, and where.
-    pub fn writes(&self) -> impl Iterator<Item = (usize, Datum, usize)> {
+    pub fn writes(&self) -> impl Iterator<Item = Write> {
         let steps = self.steps.iter().enumerate();
-        steps.filter_map(|(step, it)| match it {
-            TaleStep::Write { what, at, .. } => Some((step, *what, *at)),
+        steps.filter_map(|(step, event)| match *event {
+            Step::Write { what, at, .. } => Some(Write {
+                step,
+                datum: what,
+                origin: at,
+            }),
             _ => None,
         })
     }
 
     /// Whether the network splits. Then the story does not say how far a write gets.
     pub fn is_cut(&self) -> bool {
-        self.steps
-            .iter()
-            .any(|it| matches!(it, TaleStep::Cut { .. }))
+        let mut steps = self.steps.iter();
+        steps.any(|step| matches!(step, Step::Cut { .. }))
     }
 
     /// Whether more than half of the copies are cut off from the first leader.
     pub fn has_majority_beyond_cut(&self) -> bool {
         let mut steps = self.steps.iter();
-        steps.any(|step| matches!(step, TaleStep::Cut { before } if 2 * before < self.copies.len()))
+        steps.any(|step| matches!(step, Step::Cut { before } if 2 * before < self.copies.len()))
     }
 
-    /// The copies that the story brings a write to, up to and with the step `until`.
+    /// The copies that have the write of the step `write` after the step `until`.
     pub fn reached(&self, write: usize, until: usize) -> Vec<usize> {
         let mut copies = Vec::new();
-        for (step, it) in self.steps.iter().enumerate().take(until + 1) {
-            match it {
-                TaleStep::Write { at, reaches, .. } if step == write => {
+        for (step, event) in self.steps.iter().enumerate().take(until + 1) {
+            match event {
+                Step::Write { at, reaches, .. } if step == write => {
                     copies.extend(reaches.iter().chain([at]));
                 }
-                TaleStep::Arrival { write: of, copy } if *of == write => copies.push(*copy),
+                Step::Arrival {
+                    write: arriving,
+                    copy,
+                } if *arriving == write => copies.push(*copy),
                 _ => {}
             }
         }
@@ -214,40 +225,38 @@ impl Tale {
 
     /// The story in the text form, and the number of the last line of each step.
     pub fn text(&self) -> (String, Vec<usize>) {
-        let mut text = self.system();
+        let mut text = self.header();
         let ends = (0..self.steps.len()).map(|step| {
-            text += &self.lines(step);
+            text += &self.step_lines(step);
             text.lines().count()
         });
         let ends = ends.collect();
         (text, ends)
     }
 
-    fn system(&self) -> String {
+    /// The lines before the steps: the copies, the protocol, the initial values and the clocks.
+    fn header(&self) -> String {
         let all = self.copies.join(", ");
-        let one = format!(
-            "leader {} followers {}",
-            self.copies[0],
-            self.copies[1..].join(", ")
-        );
+        let (leader, followers) = (self.copies[0], self.copies[1..].join(", "));
+        let roles = format!("leader {leader} followers {followers}");
         let mut text = match self.rule {
-            TaleRule::Async => format!("{one}  async"),
-            TaleRule::SemiSync => format!("{one}  semi-sync  uncommitted reads"),
-            TaleRule::Majority => format!("{one}  majority  uncommitted reads"),
-            TaleRule::Sync => format!("{one}  sync  uncommitted reads"),
-            TaleRule::LastWriteWins => format!("leaders {all}  last write wins"),
-            TaleRule::Siblings => format!("leaders {all}  version vectors"),
-            TaleRule::Merge => format!("leaders {all}  merge"),
-            TaleRule::Plain => format!("leaderless {all}  w 1  r 1"),
-            TaleRule::ReadRepair => format!("leaderless {all}  w 1  read repair"),
+            Rule::Async => format!("{roles}  async"),
+            Rule::SemiSync => format!("{roles}  semi-sync  uncommitted reads"),
+            Rule::Majority => format!("{roles}  majority  uncommitted reads"),
+            Rule::Sync => format!("{roles}  sync  uncommitted reads"),
+            Rule::LastWriteWins => format!("leaders {all}  last write wins"),
+            Rule::Siblings => format!("leaders {all}  version vectors"),
+            Rule::Merge => format!("leaders {all}  merge"),
+            Rule::Plain => format!("leaderless {all}  w 1  r 1"),
+            Rule::ReadRepair => format!("leaderless {all}  w 1  read repair"),
         };
         text += if self.has_lease { "  fencing\n" } else { "\n" };
         if self.has_votes {
             text += "set /protocol/promotion = majority\nset /protocol/raft_election = true\n";
         }
-        text += match self.writes().next() {
-            Some((_, Datum::Number(_), _)) => "start x = 0\n",
-            Some((_, Datum::Addition(_) | Datum::Removal(_), _)) => "start cart = {tea, jam}\n",
+        text += match self.writes().next().map(|write| write.datum) {
+            Some(Datum::Number(_)) => "start x = 0\n",
+            Some(Datum::Addition(_) | Datum::Removal(_)) => "start cart = {tea, jam}\n",
             _ => "",
         };
         for (name, skew) in self.copies.iter().zip(&self.clocks) {
@@ -260,47 +269,47 @@ impl Tale {
         text
     }
 
-    fn lines(&self, step: usize) -> String {
+    fn step_lines(&self, step: usize) -> String {
         let name = |copy: &usize| self.copies[*copy];
         match &self.steps[step] {
-            TaleStep::Write {
+            Step::Write {
                 who,
                 what,
                 at,
                 reaches,
             } => self.write_lines(step, who, *what, name(at), reaches),
-            TaleStep::Arrival { write, copy } => {
-                let written = self.writes().find(|(step, ..)| step == write);
-                let (_, what, _) = written.expect("only a write can arrive");
-                format!("{} reaches {}\n", what.assignment(), name(copy))
+            Step::Arrival { write, copy } => {
+                let arriving = self.writes().find(|candidate| candidate.step == *write);
+                let datum = arriving.expect("only a write can arrive").datum;
+                format!("{} reaches {}\n", datum.assignment(), name(copy))
             }
-            TaleStep::Read { who, from, .. } => {
-                let keys = match self.writes().next() {
-                    Some((_, Datum::Post(_), _)) => "question, answer",
+            Step::Read { who, from, .. } => {
+                let keys = match self.writes().next().map(|write| write.datum) {
+                    Some(Datum::Post(_)) => "question, answer",
                     _ => "x",
                 };
                 format!("{who} reads {keys} from {}\n", self.names(from).join(", "))
             }
-            TaleStep::Crash { copy } => format!("{} crashes\n", name(copy)),
-            TaleStep::Break { copy } => format!("{} loses its disk\n", name(copy)),
-            TaleStep::Restart { copy } => format!("{} restarts\nwait 2 seconds\n", name(copy)),
+            Step::Crash { copy } => format!("{} crashes\n", name(copy)),
+            Step::Break { copy } => format!("{} loses its disk\n", name(copy)),
+            Step::Restart { copy } => format!("{} restarts\nwait 2 seconds\n", name(copy)),
             // "takes over" would be a false line. The followers ask for votes when their timeouts run out.
-            TaleStep::Candidacy { .. } if !self.has_majority_beyond_cut() => "wait\n".to_owned(),
-            TaleStep::Takeover { copy } | TaleStep::Candidacy { copy } if self.has_lease => {
+            Step::Candidacy { .. } if !self.has_majority_beyond_cut() => "wait\n".to_owned(),
+            Step::Takeover { copy } | Step::Candidacy { copy } if self.has_lease => {
                 format!("{} takes over\nwait\n", name(copy))
             }
-            TaleStep::Takeover { copy } | TaleStep::Candidacy { copy } => {
+            Step::Takeover { copy } | Step::Candidacy { copy } => {
                 format!("{} takes over\n", name(copy))
             }
-            TaleStep::Cut { before } => {
+            Step::Cut { before } => {
                 let (near, far) = self.copies.split_at(*before);
                 let manager = if self.has_votes { "" } else { ", manager" };
                 let cut = |copy| format!("cut {copy} from {}{manager}\n", far.join(", "));
                 near.iter().map(cut).collect()
             }
-            TaleStep::Election => "wait\n".to_owned(),
+            Step::Election => "wait\n".to_owned(),
             // The text form does both after its last line.
-            TaleStep::Exchange | TaleStep::End => String::new(),
+            Step::Exchange | Step::End => String::new(),
         }
     }
 
@@ -312,7 +321,7 @@ impl Tale {
         at: &str,
         reaches: &[usize],
     ) -> String {
-        let does = match what {
+        let action = match what {
             Datum::Addition(item) => format!("{who} adds {item} to cart"),
             Datum::Removal(item) => format!("{who} removes {item} from cart"),
             _ => format!("{who} writes {}", what.assignment()),
@@ -320,43 +329,44 @@ impl Tale {
         if self.rule.has_no_leader() {
             let first = self.names(&self.reached(step, step)).join(", ");
             let reached = self.reached(step, self.steps.len());
-            let missed = Vec::from_iter((0..self.copies.len()).filter(|it| !reached.contains(it)));
-            return match self.names(&missed).join(", ") {
-                nobody if nobody.is_empty() => format!("{does} reaching {first}\n"),
-                missed => {
-                    format!("{does} reaching {first}\nthe write is lost on the way to {missed}\n")
-                }
-            };
+            let missed =
+                Vec::from_iter((0..self.copies.len()).filter(|copy| !reached.contains(copy)));
+            let mut lines = format!("{action} reaching {first}\n");
+            if !missed.is_empty() {
+                let missed = self.names(&missed).join(", ");
+                lines += &format!("the write is lost on the way to {missed}\n");
+            }
+            return lines;
         }
         if self.is_cut() {
-            return format!("{does} at {at}\n");
+            return format!("{action} at {at}\n");
         }
         let before = match self.rule {
-            TaleRule::LastWriteWins if step > 0 => format!("wait {SECONDS_APART} seconds\n"),
-            TaleRule::Siblings => format!("{who} reads x at {at}\n"),
-            TaleRule::Merge => format!("{who} reads cart at {at}\n"),
+            Rule::LastWriteWins if step > 0 => format!("wait {SECONDS_APART} seconds\n"),
+            Rule::Siblings => format!("{who} reads x at {at}\n"),
+            Rule::Merge => format!("{who} reads cart at {at}\n"),
             _ => String::new(),
         };
         let others = match reaches {
             [] => "nobody".to_owned(),
             _ => self.names(reaches).join(", "),
         };
-        format!("{before}{does} at {at} reaching {others}\n")
+        format!("{before}{action} at {at} reaching {others}\n")
     }
 }
 
 impl Datum {
-    /// How the picture and the reasons call it.
-    pub fn shown(self) -> String {
+    /// The translated label, for pictures and explanations.
+    pub fn display_label(self) -> String {
         match self {
             Datum::Number(_) | Datum::Post(_) => self.label(),
-            Datum::Order(item) => shown_item(item).to_owned(),
-            Datum::Addition(item) => tr!("+ {item}", item = shown_item(item)),
-            Datum::Removal(item) => tr!("− {item}", item = shown_item(item)),
+            Datum::Order(item) => display_item(item).to_owned(),
+            Datum::Addition(item) => tr!("+ {item}", item = display_item(item)),
+            Datum::Removal(item) => tr!("− {item}", item = display_item(item)),
         }
     }
 
-    /// The same in English, as a run has it.
+    /// The English label, as a simulation reports it.
     pub fn label(self) -> String {
         match self {
             Datum::Number(number) => number.to_string(),
@@ -367,6 +377,7 @@ impl Datum {
         }
     }
 
+    /// The write in the text form, such as `x = 1`.
     fn assignment(self) -> String {
         match self {
             Datum::Number(number) => format!("x = {number}"),
